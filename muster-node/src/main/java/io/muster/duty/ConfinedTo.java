@@ -14,7 +14,7 @@ public @interface ConfinedTo {
     /**
      * Name of the owner.
      *
-     * @return {@code loop}, {@code log}, {@code apply}, {@code bg} or {@code courier}
+     * @return {@code loop}, {@code log}, {@code apply}, {@code bg} or {@code snapshot}
      */
     String value();
 }

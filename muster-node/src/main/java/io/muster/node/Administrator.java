@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Administrator implements Administration {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
     /** The pause before a refused request is repeated. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -294,7 +294,7 @@ final class Administrator implements Administration {
                         ? unfinished(unit, null)
                         : new CallInterruptedException("a change of members or leader", null);
             }
-            parts.environment().park(this, LOOK_NANOS);
+            parts.environment().park(this, POLL_NANOS);
         }
     }
 

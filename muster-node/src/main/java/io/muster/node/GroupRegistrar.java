@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * <p>Both operations are idempotent. Runs on the caller's thread.
  */
 final class GroupRegistrar {
-    private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
     /** The pause between attempts to use a name that a deleted group still holds. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -44,7 +44,7 @@ final class GroupRegistrar {
             throw new IllegalArgumentException("this node has no kind '" + kind + "', only " + table.kinds()
                     + ": register it with MusterNode.builder().kind(..)");
         }
-        demandFree(name);
+        requireFreeName(name);
         long deadline = now() + timeout.toNanos();
         GroupCatalog.Answer answer = lookedFor(name, kind, deadline);
         while (answer.verdict() == GroupCatalog.Verdict.ENDING || answer.verdict() == GroupCatalog.Verdict.CHANGED) {
@@ -72,7 +72,7 @@ final class GroupRegistrar {
     }
 
     private GroupCatalog.Answer lookedFor(String name, String kind, long deadline) {
-        GroupCatalog catalog = level(name, deadline);
+        GroupCatalog catalog = currentCatalog(name, deadline);
         long ended = catalog.ended();
         return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
     }
@@ -84,7 +84,7 @@ final class GroupRegistrar {
     }
 
     /** Returns the catalog after catching up with its leader. */
-    private GroupCatalog level(String name, long deadline) {
+    private GroupCatalog currentCatalog(String name, long deadline) {
         list().handle().catchUp(Duration.ofNanos(left(name, deadline)));
         return Objects.requireNonNull(table.catalog());
     }
@@ -107,21 +107,21 @@ final class GroupRegistrar {
     }
 
     private boolean runs(String name, int id) {
-        LocalGroup unit = table.all().get(name);
-        return unit != null && unit.driver().id() == id;
+        LocalGroup localGroup = table.all().get(name);
+        return localGroup != null && localGroup.driver().id() == id;
     }
 
     void delete(String name, Duration timeout) {
         if (table.catalog() == null) {
-            demandFree(name);
+            requireFreeName(name);
             return;
         }
         long deadline = now() + timeout.toNanos();
-        GroupCatalog catalog = level(name, deadline);
+        GroupCatalog catalog = currentCatalog(name, deadline);
         GroupCatalog.Listed known = catalog.groups().get(name);
         if (known == null) {
             // Only unlisted names are checked: a created group can be deleted even if a static group now has its name.
-            demandFree(name);
+            requireFreeName(name);
         }
         // A create command may be in flight. Deleting id 0 either finds its group or invalidates the command.
         int id = known == null
@@ -145,7 +145,7 @@ final class GroupRegistrar {
                 deadline);
     }
 
-    private void demandFree(String name) {
+    private void requireFreeName(String name) {
         if (table.staticGroups().containsKey(name)) {
             throw new GroupException(Reason.FIXED, name, "it is a static group of the application", null);
         }
@@ -154,9 +154,9 @@ final class GroupRegistrar {
     /** Returns the directory ids that the static groups record, by node key. */
     private Map<Long, Long> data() {
         Map<Long, Long> all = new TreeMap<>();
-        for (LocalGroup unit : table.staticGroups().values()) {
+        for (LocalGroup localGroup : table.staticGroups().values()) {
             for (Membership.Member each :
-                    unit.driver().snapshot().status().committed().members()) {
+                    localGroup.driver().snapshot().status().committed().members()) {
                 long data = MemberInfo.of(each).data();
                 if (data != 0) {
                     all.put(each.key(), data);
@@ -193,7 +193,7 @@ final class GroupRegistrar {
             if (parts.health().failure() != null || parts.health().isStopping()) {
                 throw parts.health().refusal(null);
             }
-            parts.environment().park(this, LOOK_NANOS);
+            parts.environment().park(this, POLL_NANOS);
         }
     }
 }

@@ -46,7 +46,7 @@ final class MetricsCollector {
         values.put("muster_queue_length", (long) parts.admission().calls());
         values.put("muster_overload_refused_total", parts.admission().refused());
         values.put("muster_groups_active", (long) parts.groups().size());
-        parts.groups().forEach((name, unit) -> add(values, name, unit));
+        parts.groups().forEach((name, localGroup) -> add(values, name, localGroup));
         addPeerLag(values);
         return values;
     }
@@ -64,12 +64,12 @@ final class MetricsCollector {
         });
     }
 
-    private void add(SortedMap<String, Long> values, String name, LocalGroup unit) {
+    private void add(SortedMap<String, Long> values, String name, LocalGroup localGroup) {
         String label = "{group=\"" + name + "\"}";
-        var status = unit.driver().snapshot().status();
+        var status = localGroup.driver().snapshot().status();
         long leads = parts.view()
                                 .leadingTerm(
-                                        unit.driver().snapshot(),
+                                        localGroup.driver().snapshot(),
                                         parts.environment().nanoTime())
                         > 0
                 ? 1
@@ -77,15 +77,16 @@ final class MetricsCollector {
         values.put("muster_raft_term" + label, status.term());
         values.put("muster_raft_is_leader" + label, leads);
         values.put("muster_raft_commit_index" + label, status.commit());
-        values.put("muster_raft_applied_index" + label, unit.state().applied());
+        values.put("muster_raft_applied_index" + label, localGroup.state().applied());
         values.put("muster_raft_durable_index" + label, status.durable());
         values.put("muster_raft_last_index" + label, status.last());
         values.put("muster_snapshot_index" + label, status.snapshot());
         values.put("muster_raft_voters" + label, (long)
                 status.membership().electorate().voters().size());
-        values.put("muster_diverged" + label, unit.state().divergence() == null ? 0L : 1L);
-        values.put("muster_sessions_active" + label, (long) unit.state().sessions());
-        values.put("muster_commands_deduplicated_total" + label, unit.state().duplicates());
+        values.put("muster_diverged" + label, localGroup.state().divergence() == null ? 0L : 1L);
+        values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
+        values.put(
+                "muster_commands_deduplicated_total" + label, localGroup.state().duplicates());
     }
 
     private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector failureDetector) {

@@ -179,25 +179,26 @@ public final class NodeAssembly {
         ClusterId found = NodeStorage.cluster(config, environment, storageProvider);
         StagedBackup backup = StagedBackup.find(config, environment, storageProvider, groups);
         if (backup != null && !restored.restoreAtOnce(backup, found, this::survey, random)) {
-            BootstrapHandshake door = new BootstrapHandshake(config.membership().votes(), environment);
+            BootstrapHandshake policy =
+                    new BootstrapHandshake(config.membership().votes(), environment);
             return waiting(
-                    door,
-                    peers -> new RestoreFormation(restored, backup, peers, door, network.discovery(peers), random));
+                    policy,
+                    peers -> new RestoreFormation(restored, backup, peers, policy, network.discovery(peers), random));
         }
         ClusterId cluster = backup == null ? found : NodeStorage.cluster(config, environment, storageProvider);
         boolean allNamed = !BootstrapHandshake.joins(config) && InitialVoters.allNamed(config);
         Collection<ClusterId> others = allNamed && !cluster.known() ? survey().values() : List.of();
         if (!cluster.known() && (!allNamed || others.contains(ClusterId.UNKNOWN))) {
             requirePeerToJoin();
-            BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
+            BootstrapHandshake policy = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
             return waiting(
-                    door, transport -> new ClusterFormation(config, transport, door, network.discovery(transport)));
+                    policy, transport -> new ClusterFormation(config, transport, policy, network.discovery(transport)));
         }
         NodeStorage.Origin origin = others.stream()
                 .filter(restored::matches)
                 .findFirst()
                 .map(NodeStorage.Origin::joining)
-                .orElse(NodeStorage.Origin.founding(
+                .orElse(NodeStorage.Origin.bootstrapping(
                         restored.voters(), config.node().clusterName()));
         try {
             return form(origin, node -> {});
@@ -215,9 +216,9 @@ public final class NodeAssembly {
 
     /** Asks the peers for their clusters, except in a simulation, where no peer can answer while this thread waits. */
     private Map<String, ClusterId> survey() {
-        HandshakePolicy door = new BootstrapHandshake(true, environment);
+        HandshakePolicy policy = new BootstrapHandshake(true, environment);
         return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null
-                ? PeerSurvey.run(config, environment, () -> network.openOnFreePort(door))
+                ? PeerSurvey.run(config, environment, () -> network.openOnFreePort(policy))
                 : Map.of();
     }
 
@@ -229,9 +230,9 @@ public final class NodeAssembly {
         }
     }
 
-    private RunningNode waiting(HandshakePolicy door, Function<Transport, StartupPhase> beginning) {
-        Transport transport = network.open(ClusterId.UNKNOWN, List.of(), door, 0);
-        return new StartingNode(this, transport, beginning.apply(transport)).begin();
+    private RunningNode waiting(HandshakePolicy policy, Function<Transport, StartupPhase> startupPhase) {
+        Transport transport = network.open(ClusterId.UNKNOWN, List.of(), policy, 0);
+        return new StartingNode(this, transport, startupPhase.apply(transport)).begin();
     }
 
     /** Returns the data directory if it may be repaired from the peers, or null if an operator must decide. */
@@ -280,7 +281,7 @@ public final class NodeAssembly {
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
-                    storage.cluster(), givenUp, peerAdmission, metadata.now().life());
+                    storage.cluster(), givenUp, peerAdmission, metadata.now().incarnation());
             try {
                 return wiring.wire(storage, ids, transport, peerAdmission, metadata, first);
             } catch (RuntimeException e) {

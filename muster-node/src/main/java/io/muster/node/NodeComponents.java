@@ -62,15 +62,15 @@ record NodeComponents(
     /** Returns the statuses of the static groups that every member has. */
     List<Status> staticGroups() {
         return table.commonGroups().stream()
-                .map(unit -> unit.driver().snapshot().status())
+                .map(localGroup -> localGroup.driver().snapshot().status())
                 .toList();
     }
 
     /** Returns the statuses of all groups except the placed shards. */
     List<Status> unplaced() {
         return table.all().values().stream()
-                .filter(unit -> !unit.driver().placement().placed())
-                .map(unit -> unit.driver().snapshot().status())
+                .filter(localGroup -> !localGroup.driver().placement().placed())
+                .map(localGroup -> localGroup.driver().snapshot().status())
                 .toList();
     }
 
@@ -78,7 +78,8 @@ record NodeComponents(
     Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();
         table.staticGroups().values().stream()
-                .map(unit -> unit.driver()
+                .map(localGroup -> localGroup
+                        .driver()
                         .snapshot()
                         .status()
                         .membership()
@@ -91,7 +92,7 @@ record NodeComponents(
 
     private static List<Status> statuses(Map<String, LocalGroup> groups) {
         return groups.values().stream()
-                .map(unit -> unit.driver().snapshot().status())
+                .map(localGroup -> localGroup.driver().snapshot().status())
                 .toList();
     }
 

@@ -144,19 +144,20 @@ final class NodeNetwork {
         return gauges;
     }
 
-    /** Opens a transport; {@code life} is the incarnation in the node metadata, or 0 if there is none. */
-    Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life) {
-        return open(cluster, givenUp, door, life, config.node().port());
+    /** Opens a transport; {@code storedIncarnation} is the incarnation in the node metadata, or 0 if there is none. */
+    Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy policy, long storedIncarnation) {
+        return open(cluster, givenUp, policy, storedIncarnation, config.node().port());
     }
 
     /** Opens a transport that only dials: no peer knows its port. */
-    Transport openOnFreePort(HandshakePolicy door) {
-        return open(ClusterId.UNKNOWN, List.of(), door, 0, 0);
+    Transport openOnFreePort(HandshakePolicy policy) {
+        return open(ClusterId.UNKNOWN, List.of(), policy, 0, 0);
     }
 
-    private Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life, int port) {
+    private Transport open(
+            ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy policy, long storedIncarnation, int port) {
         MusterConfig.Node node = config.node();
-        long incarnation = life == 0 ? random.nextLong() | 1 : life;
+        long incarnation = storedIncarnation == 0 ? random.nextLong() | 1 : storedIncarnation;
         LocalNode self = new LocalNode(node.id(), cluster, givenUp, node.clusterName(), incarnation, schema);
         MusterConfig.Limits limits = config.limits();
         LinkBounds bounds = new LinkBounds(
@@ -172,7 +173,7 @@ final class NodeNetwork {
                 config.timing().heartbeatInterval(), config.timing().electionTimeout(), handshake);
         try {
             return environment.transport(
-                    new TransportConfig(node.host(), port, self, timing, bounds, door, security, authentication));
+                    new TransportConfig(node.host(), port, self, timing, bounds, policy, security, authentication));
         } catch (CannotListenException e) {
             DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
             said.initCause(e);

@@ -47,7 +47,7 @@ final class NodeRuntime implements RunningNode {
     /** The fraction of the shutdown timeout that is spent waiting for calls in flight. */
     private static final double DRAIN = 0.7;
 
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
@@ -98,34 +98,34 @@ final class NodeRuntime implements RunningNode {
         return parts.table().names();
     }
 
-    private LocalGroup unit(String name) {
+    private LocalGroup localGroup(String name) {
         return parts.table().demand(name);
     }
 
     @Override
     public Group group(String name) {
-        return unit(name).handle();
+        return localGroup(name).handle();
     }
 
     @Override
     public ClusterStatus status(String group) {
-        LocalGroup unit = unit(group);
+        LocalGroup localGroup = localGroup(group);
         return parts.view()
                 .status(
                         group,
-                        unit.driver().snapshot(),
-                        unit.state(),
+                        localGroup.driver().snapshot(),
+                        localGroup.state(),
                         parts.environment().nanoTime());
     }
 
     @Override
     public ClusterStatus glance(String group) {
-        LocalGroup unit = unit(group);
+        LocalGroup localGroup = localGroup(group);
         return parts.view()
                 .glance(
                         group,
-                        unit.driver().snapshot(),
-                        unit.state(),
+                        localGroup.driver().snapshot(),
+                        localGroup.state(),
                         parts.environment().nanoTime());
     }
 
@@ -133,17 +133,18 @@ final class NodeRuntime implements RunningNode {
     public long leadingTerm(String group) {
         return parts.view()
                 .leadingTerm(
-                        unit(group).driver().snapshot(), parts.environment().nanoTime());
+                        localGroup(group).driver().snapshot(),
+                        parts.environment().nanoTime());
     }
 
     @Override
     public String awaitLeader(String group, Duration timeout) {
-        return unit(group).watches().awaitLeader(timeout);
+        return localGroup(group).watches().awaitLeader(timeout);
     }
 
     @Override
     public Conditions when(String group) {
-        return unit(group).watches();
+        return localGroup(group).watches();
     }
 
     @Override
@@ -196,7 +197,8 @@ final class NodeRuntime implements RunningNode {
             handOver(drained);
             awaitBriefly(
                     () -> parts.groups().values().stream()
-                            .anyMatch(unit -> changesVoters(status(unit)) && !parts.isAbandoned(unit)),
+                            .anyMatch(
+                                    localGroup -> changesVoters(status(localGroup)) && !parts.isAbandoned(localGroup)),
                     drained);
         }
         parts.admission().shut(health::refusal);
@@ -207,13 +209,13 @@ final class NodeRuntime implements RunningNode {
         stopThreads(deadline);
         network.close();
         health.stopped();
-        parts.groups().values().forEach(unit -> unit.watches().close(health.refusal(null)));
+        parts.groups().values().forEach(localGroup -> localGroup.watches().close(health.refusal(null)));
         LOG.log(Level.INFO, () -> "node " + id() + " has stopped");
     }
 
     private void tellStop() {
-        parts.groups().forEach((name, unit) -> {
-            long term = unit.driver().snapshot().status().term();
+        parts.groups().forEach((name, localGroup) -> {
+            long term = localGroup.driver().snapshot().status().term();
             parts.events()
                     .publish(new ClusterEvent.NodeNotReady(name, term, id(), "MUSTER-0103 this node is stopping"));
         });
@@ -222,29 +224,31 @@ final class NodeRuntime implements RunningNode {
     /** Transfers all leaderships, so that the peers need not wait for a timeout. Local calls continue meanwhile. */
     private void handOver(long deadline) {
         Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
-        for (LocalGroup unit : parts.groups().values()) {
+        for (LocalGroup localGroup : parts.groups().values()) {
             MembershipCoordinator.Answer answer = refusal -> {
                 if (refusal != null) {
-                    led.remove(unit);
+                    led.remove(localGroup);
                 }
             };
-            if (parts.config().leadership().transferOnStop() && leads(unit)) {
-                led.add(unit);
-                if (!loop.offer(new Request.Run(() -> unit.driver().ask(AdminRequest.leader(0), answer)))) {
-                    led.remove(unit);
+            if (parts.config().leadership().transferOnStop() && leads(localGroup)) {
+                led.add(localGroup);
+                if (!loop.offer(new Request.Run(() -> localGroup.driver().ask(AdminRequest.leader(0), answer)))) {
+                    led.remove(localGroup);
                 }
             }
         }
         awaitBriefly(
-                () -> led.stream().anyMatch(unit -> (leads(unit) || status(unit).leader() == 0) && hasSuccessor(unit)),
+                () -> led.stream()
+                        .anyMatch(localGroup ->
+                                (leads(localGroup) || status(localGroup).leader() == 0) && hasSuccessor(localGroup)),
                 deadline);
     }
 
     /** Returns whether a voter that stays may still be elected. */
-    private boolean hasSuccessor(LocalGroup unit) {
-        PublishedStatus seen = unit.driver().snapshot();
+    private boolean hasSuccessor(LocalGroup localGroup) {
+        PublishedStatus seen = localGroup.driver().snapshot();
         Membership members = seen.status().membership();
-        return !parts.isAbandoned(unit)
+        return !parts.isAbandoned(localGroup)
                 && members.members().stream()
                         .filter(member -> members.electorate().contains(member.key())
                                 && parts.view().reached(seen, member.key()))
@@ -268,12 +272,12 @@ final class NodeRuntime implements RunningNode {
         await(busy, Math.min(deadline, enough));
     }
 
-    private static boolean leads(LocalGroup unit) {
-        return status(unit).role() == Role.LEADER;
+    private static boolean leads(LocalGroup localGroup) {
+        return status(localGroup).role() == Role.LEADER;
     }
 
-    private static Status status(LocalGroup unit) {
-        return unit.driver().snapshot().status();
+    private static Status status(LocalGroup localGroup) {
+        return localGroup.driver().snapshot().status();
     }
 
     private void await(BooleanSupplier busy, long until) {
@@ -281,8 +285,8 @@ final class NodeRuntime implements RunningNode {
     }
 
     private boolean busy() {
-        for (LocalGroup unit : parts.groups().values()) {
-            if (unit.driver().snapshot().proposals() > 0 && !parts.isAbandoned(unit)) {
+        for (LocalGroup localGroup : parts.groups().values()) {
+            if (localGroup.driver().snapshot().proposals() > 0 && !parts.isAbandoned(localGroup)) {
                 return true;
             }
         }
@@ -321,7 +325,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private CompletableFuture<?> end(Worker thread, String name, long deadline) {
-        if (!thread.join(Math.max(LOOK_NANOS, deadline - parts.environment().nanoTime()))) {
+        if (!thread.join(Math.max(POLL_NANOS, deadline - parts.environment().nanoTime()))) {
             leftBehind(name);
         }
         return thread.ended();
@@ -338,7 +342,7 @@ final class NodeRuntime implements RunningNode {
         // An interrupted thread still stops the node in order. The flag is cleared so that parking does not spin.
         boolean interrupted = Thread.interrupted();
         while (busy.getAsBoolean() && until - parts.environment().nanoTime() > 0) {
-            parts.environment().park(this, LOOK_NANOS);
+            parts.environment().park(this, POLL_NANOS);
             interrupted |= Thread.interrupted();
         }
         if (interrupted) {

@@ -48,14 +48,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A halt stops all threads and closes all connections, so the other members elect a leader at once.
  */
-final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
+final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Listener {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** The ticks between checks of a group. No checked value changes faster than the heartbeat, five ticks or more. */
-    private static final int LOOK_TICKS = 5;
+    private static final int CHECK_TICKS = 5;
     /** The maximum average number of groups whose membership is read per tick. */
     private static final int FOLLOWS_MAX = 100;
     /** The maximum number of groups that are checked per tick. */
-    private static final int LOOKS_MAX = 64;
+    private static final int CHECKS_MAX = 64;
 
     /** The queue of the listeners holds no more events than this. */
     private static final int MEMBER_EVENTS_MAX = 1024;
@@ -73,11 +73,11 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private int followIn;
     private long nextRefresh;
     private long ticks;
-    private Iterator<Map.Entry<String, LocalGroup>> looks = Collections.emptyIterator();
+    private Iterator<Map.Entry<String, LocalGroup>> unchecked = Collections.emptyIterator();
     private final PeerAdmission peerAdmission;
     private @Nullable NodeComponents parts;
     private final FailureDetector failureDetector;
-    private @Nullable GroupReconciler keeper;
+    private @Nullable GroupReconciler reconciler;
     private @Nullable ShardDirectory directory;
     private final @Nullable LeaderBalancer balancer;
 
@@ -116,7 +116,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     void begin(NodeComponents all, @Nullable GroupReconciler groups, @Nullable ShardDirectory shards) {
         directory = shards;
         parts = all;
-        keeper = groups;
+        reconciler = groups;
         peerAdmission.clockGuard().begin(all::voters, transport::send);
         failureDetector.tolerate(
                 TickClock.spreadNanos(all.table().staticGroups().size()) / 2);
@@ -127,7 +127,8 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private void follow(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
-                        .map(unit -> unit.driver().snapshot().status().membership())
+                        .map(localGroup ->
+                                localGroup.driver().snapshot().status().membership())
                         .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
         failureDetector.follow(all.knownMembers().members().keySet(), this);
@@ -160,17 +161,17 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
                     .map(Map.Entry::getValue)
                     .toList());
         }
-        if (keeper != null) {
-            keeper.tick(now);
+        if (reconciler != null) {
+            reconciler.tick(now);
         }
-        if (parts != null && (looks.hasNext() || ++ticks % LOOK_TICKS == 0)) {
-            if (!looks.hasNext()) {
-                looks = parts.groups().entrySet().iterator();
+        if (parts != null && (unchecked.hasNext() || ++ticks % CHECK_TICKS == 0)) {
+            if (!unchecked.hasNext()) {
+                unchecked = parts.groups().entrySet().iterator();
                 reasons.keySet().retainAll(parts.groups().keySet());
             }
-            for (int i = 0; i < LOOKS_MAX && looks.hasNext(); i++) {
-                Map.Entry<String, LocalGroup> next = looks.next();
-                look(next.getKey(), next.getValue(), now);
+            for (int i = 0; i < CHECKS_MAX && unchecked.hasNext(); i++) {
+                Map.Entry<String, LocalGroup> next = unchecked.next();
+                checkGroup(next.getKey(), next.getValue(), now);
             }
         }
     }
@@ -219,18 +220,18 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     }
 
     /** Checks one group and publishes the changes since its last check. */
-    private void look(String name, LocalGroup unit, long now) {
+    private void checkGroup(String name, LocalGroup localGroup, long now) {
         // Checking all groups takes several ticks, so this one may have been deleted.
-        if (parts == null || !unit.equals(parts.groups().get(name))) {
+        if (parts == null || !localGroup.equals(parts.groups().get(name))) {
             return;
         }
-        unit.watches().look();
-        PublishedStatus seen = unit.driver().snapshot();
-        if (health.room() == LogSpace.NONE || unit.state().isDiverged()) {
-            unit.driver().coordinator().placement().stepAside(seen.status());
+        localGroup.watches().look();
+        PublishedStatus seen = localGroup.driver().snapshot();
+        if (health.room() == LogSpace.NONE || localGroup.state().isDiverged()) {
+            localGroup.driver().coordinator().placement().stepAside(seen.status());
         }
-        unit.driver().quorum(parts.view().quorum(seen, now));
-        Readiness.Reason unready = parts.view().readiness(seen, unit.state(), now);
+        localGroup.driver().quorum(parts.view().quorum(seen, now));
+        Readiness.Reason unready = parts.view().readiness(seen, localGroup.state(), now);
         String reason = unready == null ? null : unready.toString();
         String before = reasons.put(name, reason == null ? "" : reason);
         long term = seen.status().term();
@@ -280,9 +281,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         LOG.log(Level.ERROR, text + ": this node takes no further part until it is restarted", thrown);
         admission.shut(health::refusal);
         parts.threads().stop();
-        parts.groups().forEach((name, unit) -> {
-            tell(part, name, unit.driver().snapshot(), text);
-            unit.watches().close(health.refusal(null));
+        parts.groups().forEach((name, localGroup) -> {
+            tell(part, name, localGroup.driver().snapshot(), text);
+            localGroup.watches().close(health.refusal(null));
         });
     }
 
@@ -312,8 +313,8 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     @Override
     public void silent(long peer, boolean is) {
         if (parts != null) {
-            Input news = new Input.PeerSilent(peer, is);
-            parts.groups().values().forEach(unit -> unit.driver().hear(news));
+            Input input = new Input.PeerSilent(peer, is);
+            parts.groups().values().forEach(localGroup -> localGroup.driver().hear(input));
         }
     }
 

@@ -122,20 +122,20 @@ final class NodeWiring {
         loop.route(router(context, loop, metadata));
         NodeThreads threads = threads(supervisor, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
-        GroupFactory maker = new GroupFactory(
+        GroupFactory factory = new GroupFactory(
                 ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view);
         Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();
-            LocalGroup unit = maker.make(
+            LocalGroup localGroup = factory.make(
                     name,
                     group.getValue(),
                     application.handlers.getOrDefault(name, CommandHandler.NONE),
                     storage.restored(group.getValue()),
                     new GroupLifetime(name),
                     Objects.requireNonNull(shared.watches.get(name)));
-            loop.add(unit.driver());
-            localGroups.put(name, unit);
+            loop.add(localGroup.driver());
+            localGroups.put(name, localGroup);
         }
         GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
         NodeComponents parts = new NodeComponents(
@@ -155,8 +155,8 @@ final class NodeWiring {
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
-        ShardDirectory directory = ShardDirectory.open(maker, table, shared.requests, storage);
-        supervisor.begin(parts, reconciler(maker, table, storage), directory);
+        ShardDirectory directory = ShardDirectory.open(factory, table, shared.requests, storage);
+        supervisor.begin(parts, reconciler(factory, table, storage), directory);
         RunningNode node = new NodeRuntime(
                 parts,
                 loop.requests(),
@@ -175,8 +175,8 @@ final class NodeWiring {
                 context,
                 shared.requests,
                 environment,
-                loop.bell(),
-                metadata.now().life());
+                loop.wakeSignal(),
+                metadata.now().incarnation());
         shared.requests.connect(router);
         return router;
     }
@@ -198,14 +198,14 @@ final class NodeWiring {
                         + names(knownMembers));
     }
 
-    private @Nullable GroupReconciler reconciler(GroupFactory maker, GroupTable table, NodeStorage storage) {
+    private @Nullable GroupReconciler reconciler(GroupFactory factory, GroupTable table, NodeStorage storage) {
         GroupCatalog known = application.catalog;
         LocalGroup list = table.staticGroups().get(GroupIds.CATALOG_NAME);
         if (known == null || list == null) {
             return null;
         }
         known.begin(list.state()::members);
-        return new GroupReconciler(maker, table, known, list, storage, application.kinds);
+        return new GroupReconciler(factory, table, known, list, storage, application.kinds);
     }
 
     private NodeThreads threads(
@@ -219,7 +219,7 @@ final class NodeWiring {
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, shared.metrics);
         LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor);
         LogWriter writer =
-                new LogWriter(log, loop.events(), maintenance.bell()::wake, health::room, fsync -> shared.metrics
+                new LogWriter(log, loop.events(), maintenance.wakeSignal()::wake, health::room, fsync -> shared.metrics
                         .telemetry()
                         .fsync()
                         .time(environment::nanoTime, fsync));
@@ -252,15 +252,15 @@ final class NodeWiring {
         });
         loop.serve(writer.tasks(), appliers, snapshotWorker);
         return new NodeThreads(
-                environment.worker(loop, loop.bell(), e -> supervisor.fail(NodeHealth.Part.NODE, e)),
-                environment.worker(writer, writer.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
+                environment.worker(loop, loop.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.NODE, e)),
+                environment.worker(writer, writer.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
                 appliers.all().stream()
-                        .map(each ->
-                                environment.worker(each, each.bell(), e -> supervisor.fail(NodeHealth.Part.APPLIER, e)))
+                        .map(each -> environment.worker(
+                                each, each.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.APPLIER, e)))
                         .toList(),
-                environment.worker(maintenance, maintenance.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
+                environment.worker(maintenance, maintenance.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
                 environment.worker(
-                        snapshotWorker, snapshotWorker.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)));
+                        snapshotWorker, snapshotWorker.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)));
     }
 
     private static List<String> names(KnownMembers knownMembers) {

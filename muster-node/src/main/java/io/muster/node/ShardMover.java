@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It derives each request from the leader's newest report, so a call can be repeated after any failure.
  */
 final class ShardMover {
-    private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final NodeComponents parts;
@@ -229,7 +229,7 @@ final class ShardMover {
                 askAt = now() + PAUSE_NANOS;
                 loop.offer(new Request.Run(() -> shard.driver().ask(request, refusal::set)));
             }
-            parts.environment().park(this, LOOK_NANOS);
+            parts.environment().park(this, POLL_NANOS);
         }
     }
 }

@@ -154,10 +154,10 @@ final class SnapshotLender {
             end(key, loan);
             throw e;
         }
-        Repeater keeper = host.system().repeater("muster-backup");
-        var unusedStored = loan.snapshot.stored().whenComplete((stored, failure) -> keeper.wake());
-        var unusedClosed = loan.closed.thenRun(keeper::wake);
-        keeper.start(() -> keep(key, loan));
+        Repeater repeater = host.system().repeater("muster-backup");
+        var unusedStored = loan.snapshot.stored().whenComplete((stored, failure) -> repeater.wake());
+        var unusedClosed = loan.closed.thenRun(repeater::wake);
+        repeater.start(() -> keep(key, loan));
     }
 
     /** Describes a snapshot when it is stored, and ends its loan when it is closed or idle. */

@@ -54,21 +54,21 @@ final class StartingNode implements RunningNode {
 
     private final NodeAssembly assembly;
     private final Transport transport;
-    private final StartupPhase beginning;
+    private final StartupPhase startupPhase;
     private final Worker worker;
     private volatile @Nullable RunningNode opened;
     private volatile @Nullable String failure;
     private volatile String missing;
     private volatile boolean closing;
 
-    StartingNode(NodeAssembly assembly, Transport transport, StartupPhase beginning) {
+    StartingNode(NodeAssembly assembly, Transport transport, StartupPhase startupPhase) {
         this.assembly = assembly;
         this.transport = transport;
-        this.beginning = beginning;
-        this.missing = beginning.missing();
-        WakeSignal bell = new WakeSignal();
-        bell.wakeBy(transport::wakeup);
-        this.worker = assembly.environment().worker(new Asking(), bell, this::fail);
+        this.startupPhase = startupPhase;
+        this.missing = startupPhase.missing();
+        WakeSignal wakeSignal = new WakeSignal();
+        wakeSignal.wakeBy(transport::wakeup);
+        this.worker = assembly.environment().worker(new Asking(), wakeSignal, this::fail);
     }
 
     StartingNode begin() {
@@ -283,8 +283,8 @@ final class StartingNode implements RunningNode {
                 return 0;
             }
             try {
-                Optional<NodeStorage.Origin> origin = beginning.turn(nowNanos);
-                missing = beginning.missing();
+                Optional<NodeStorage.Origin> origin = startupPhase.turn(nowNanos);
+                missing = startupPhase.missing();
                 watches().forEach(Watches::look);
                 if (origin.isPresent()) {
                     // Frees the port for the running node.
@@ -310,7 +310,7 @@ final class StartingNode implements RunningNode {
         @Override
         public void idle(long nowNanos) {
             if (listens) {
-                transport.poll(TURN_NANOS, beginning);
+                transport.poll(TURN_NANOS, startupPhase);
             }
         }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class AsyncReadTest extends WithCluster {
     @Test
-    void answersApartFromTheCallerAndFailsWithoutAQuorum() {
+    void asyncReadRunsOnAnotherThreadAndFailsWithoutAQuorum() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).getFirst();

@@ -216,7 +216,7 @@ final class BackupTest {
     }
 
     @Test
-    void everyFlippedByteAndEveryCutIsRefusedAndChangesNothing() {
+    void corruptOrTruncatedBackupIsRefusedAndChangesNothing() {
         byte[] whole = backupOfOneTransfer();
         assertEquals(
                 List.of("default", "muster-groups"),

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever happens to a node, each call gets an answer, and one that says what is known. */
+/** Every call completes with an accurate outcome, however the node fails. */
 @Tag("L5")
 @Timeout(120)
 @Tag("deep")
 class CallsEndTest extends WithCluster {
-    /** Longer than any test: an answer that only the deadline gives is none here. */
+    /** Longer than any test, so that no call can complete merely by timing out. */
     private static final Duration LONG = Duration.ofMinutes(10);
 
     private static CompletableFuture<CommandResult> submit(Cluster.Member node, String line) {
@@ -92,7 +92,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void theDeathOfTheLoopEndsCallsThatWaitForAQuorum() {
+    void eventLoopFailureFailsCallsThatWaitForAQuorum() {
         Cluster.Member leader = loneLeader();
         List<CompletableFuture<?>> calls = pending(leader, 20);
         leader.gate().dies = true;
@@ -101,7 +101,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void theEndOfTheApplierEndsCallsThatComeAfterTheCommandThatEndedIt() {
+    void applierFailureFailsAllLaterCalls() {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
         node.write("before");
@@ -129,7 +129,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aLostLeadershipHandsTheCallsOnToTheNextLeader() {
+    void pendingCallsAreRetriedOnTheNextLeader() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member old = cluster.leader();
         old.write("before");
@@ -148,7 +148,7 @@ class CallsEndTest extends WithCluster {
 
     /** Guards against: a lost reply blocks all later writes of that node. */
     @Test
-    void aLostAnswerToTheOpeningOfASessionIsAskedForAgain() {
+    void sessionOpeningIsRetriedAfterALostReply() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -159,7 +159,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aLostQuestionForASessionIsAskedAgain() {
+    void sessionOpeningIsRetriedAfterALostRequest() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -189,7 +189,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aCallerWhoBlocksWaitsForRoomAndOneWhoDoesNotIsRefusedAtOnce() {
+    void blockingCallWaitsForCapacityAndAsyncCallIsRefused() {
         cluster = Cluster.of(directory, 1).with("muster.limits.queue", "2");
         Cluster.Member node = cluster.start(0);
         node.write("before");
@@ -210,25 +210,25 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aRefusalAtTheDoorDoesNotKeepTheReplicasFromForgettingAnswers() {
+    void callRefusedByTheLimiterEventuallyReleasesItsId() {
         NodeSessions sessions = new NodeSessions(new java.util.SplittableRandom(2));
         NodeSession session = sessions.current();
         NodeSessions.Drawn refused = sessions.draw();
         sessions.refused(session, refused.id(), true);
-        SessionOpener keeper = new SessionOpener(0, sessions, Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
+        SessionOpener opener = new SessionOpener(0, sessions, Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
         NodeSessions.Drawn forGood = sessions.draw();
         sessions.refused(session, forGood.id(), false);
         for (int i = 0; i < NodeSession.KEPT; i++) {
             sessions.draw();
         }
-        keeper.tick(0);
+        opener.tick(0);
         assertEquals(refused.id().sequence(), session.ackBelow(), "its caller may repeat it");
-        keeper.tick(Duration.ofMinutes(1).toNanos());
+        opener.tick(Duration.ofMinutes(1).toNanos());
         assertEquals(forGood.id().sequence() + 1, session.ackBelow());
     }
 
     @Test
-    void bytesThatAreNoCommandAreRefusedAtTheDoorAndInTheLogAndHaltNobody() {
+    void malformedCommandsAreRejectedWithoutHaltingAnyNode() {
         cluster = Cluster.started(directory, 3);
         cluster.awaitNamed();
         Cluster.Member leader = cluster.leader();
@@ -236,8 +236,9 @@ class CallsEndTest extends WithCluster {
         for (Cluster.Member node : cluster.running()) {
             cluster.converge();
             long last = leader.status().lastIndex();
-            CommandRejectedException door = assertThrows(CommandRejectedException.class, () -> node.write("fault"));
-            assertEquals(CommandRejectedException.Reason.NOT_ENCODABLE, door.reason());
+            CommandRejectedException beforeAppend =
+                    assertThrows(CommandRejectedException.class, () -> node.write("fault"));
+            assertEquals(CommandRejectedException.Reason.NOT_ENCODABLE, beforeAppend.reason());
             assertEquals(last, leader.status().lastIndex());
             CommandId id = node.node().group(Cluster.GROUP).newCommand();
             WriteOptions options = WriteOptions.of(Cluster.TIMEOUT).withCommandId(id);
@@ -255,7 +256,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void withoutALeaderTheDeadlineSaysNoQuorum() {
+    void writeWithoutALeaderTimesOutWithNoQuorum() {
         cluster = Cluster.of(directory, 3);
         Cluster.Member alone = cluster.start(0);
         assertThrows(NoQuorumException.class, () -> alone.write("x", WriteOptions.of(Duration.ofMillis(200))));

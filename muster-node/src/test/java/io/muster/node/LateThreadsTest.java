@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One thread is held in the middle of what it does while the others go on. The simulator takes each turn whole. */
+/** Pauses one thread in mid-operation while the others run. The simulator cannot, because its iterations are atomic. */
 @Tag("deep")
 class LateThreadsTest extends WithCluster {
     private final Journal journal = new Journal();
@@ -72,7 +72,7 @@ class LateThreadsTest extends WithCluster {
         return group.call(new byte[1], WriteOptions.of(TIMEOUT)).index();
     }
 
-    /** Lets something happen just before a method returns. */
+    /** Returns a proxy that runs an action just before the named method returns. */
     private static <T> T after(Class<T> type, T real, String name, Runnable meanwhile) {
         return around(type, real, name, () -> {}, meanwhile);
     }
@@ -97,7 +97,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aThreadThatWasLeftBehindLetsGoOfTheDirectoryAtItsEnd() {
+    void threadThatOutlastsShutdownUnlocksTheDirectoryWhenItEnds() {
         cluster = Cluster.of(directory, 1).with("muster.shutdown.timeout", "1s");
         CompletableFuture<Boolean> free = soon();
         RunningNode node = start(new NodeEnvironment() {
@@ -116,7 +116,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aPageOfTheLastRunDoesNotLandInTheDiaryOfTheNext() {
+    void lateMetadataWriteDoesNotOverwriteTheNextRun() {
         cluster = Cluster.of(directory, 2).with("muster.shutdown.timeout", "2s");
         CompletableFuture<Runnable> page = soon();
         RunningNode node = start(new NodeEnvironment() {
@@ -140,7 +140,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aStopWaitsForThePageThatIsNotWrittenYet() {
+    void stopWaitsForAPendingMetadataWrite() {
         cluster = Cluster.of(directory, 2);
         CompletableFuture<Runnable> page = soon();
         RunningNode node = start(new NodeEnvironment() {
@@ -167,12 +167,12 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void whoeverHasHeardOfALeaderMayCallThoughTheStartHasNotReturned() {
+    void callsWorkOnceALeaderIsKnownEvenBeforeStartupReturns() {
         cluster = Cluster.of(directory, 2).bare();
         RunningNode node = start(new NodeEnvironment() {
             @Override
-            public Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
-                Worker worker = REAL.worker(duty, bell, onFailure);
+            public Worker worker(Duty duty, WakeSignal wakeSignal, Consumer<Throwable> onFailure) {
+                Worker worker = REAL.worker(duty, wakeSignal, onFailure);
                 return duty instanceof NodeLoop ? after(Worker.class, worker, "start", goOn::join) : worker;
             }
         });
@@ -183,25 +183,25 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aRequestThatForgetsADeletedGroupLeavesWhatAnotherHasSeenInItsNamesake() {
+    void droppingTheTokenOfADeletedGroupKeepsAConcurrentNewerToken() {
         RunningNode node = startWithKinds(NodeEnvironment.REAL);
         ClientSession session = ClientSession.begin();
         write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));
         node.administration().deleteGroup("g", TIMEOUT);
-        Group namesake = node.administration().createGroup("g", "journal", TIMEOUT);
+        Group recreated = node.administration().createGroup("g", "journal", TIMEOUT);
         AtomicLong written = new AtomicLong(-1);
-        namesake.in(after(ClientSession.class, session, "token", () -> written.set(write(namesake.in(session)))));
+        recreated.in(after(ClientSession.class, session, "token", () -> written.set(write(recreated.in(session)))));
         assertEquals(written.get(), session.index("g"));
     }
 
     @Test
-    void aRequestWithAMadeUpPositionLeavesWhatAnotherHasSeenSince() {
+    void droppingAForgedTokenKeepsAConcurrentValidToken() {
         Group group = startWithKinds(NodeEnvironment.REAL).group(GROUP);
         ClientSession session = ClientSession.begin();
         write(group.in(session));
         SessionToken real = session.token(GROUP).orElseThrow();
         SessionToken madeUp = new SessionToken(real.cluster(), GROUP, Long.MAX_VALUE);
-        // whenever the slow request has looked, another one is refused, begins anew and sees something
+        // Each time the slow request reads the token, a concurrent request replaces it with a valid one.
         Group slow = group.in(around(ClientSession.class, session, "token", () -> session.saw(madeUp), () -> {
             session.forget(madeUp);
             session.saw(real);

@@ -8,7 +8,7 @@ import io.muster.node.fixture.WithCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** That such timing keeps one leader for as long as the machine keeps up is shown in virtual time, in the core. */
+/** Short timeouts on real nodes. The core's tests show in virtual time that the leader is stable with them. */
 @Tag("deep")
 class LowLatencyTest extends WithCluster {
     @Test

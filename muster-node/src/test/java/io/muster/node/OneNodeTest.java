@@ -50,7 +50,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aNodeWithoutPeersLeadsAndFindsEverythingAgainAfterARestart() {
+    void singleNodeLeadsAndRecoversItsStateAfterARestart() {
         Cluster.Member node = cluster.start(0);
         assertEquals("n1", node.node().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT));
         for (int i = 1; i <= 50; i++) {
@@ -82,7 +82,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void readinessTellsItsReasonUntilThereIsALeader() {
+    void readinessHasAReasonOnlyWhileTheNodeIsNotReady() {
         Cluster.Member node = cluster.start(0);
         Await.until("ready", () -> node.status().ready());
         assertNull(node.status().reason());
@@ -116,7 +116,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void anIdOfASessionThatNobodyOpenedIsRefused() {
+    void commandIdOfAnUnknownSessionIsRefused() {
         Cluster.Member node = cluster.start(0);
         WriteOptions options = WriteOptions.of(Cluster.TIMEOUT).withCommandId(new CommandId(4711, 1));
         SessionExpiredException expired =
@@ -173,7 +173,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aSingleNodeAnswersAtEveryLevelWithoutAskingAnybody() {
+    void singleNodeServesReadsAtEveryConsistencyLevel() {
         Cluster.Member node = cluster.start(0);
         node.write("x");
         Group mine = node.node().group(Cluster.GROUP).in(ClientSession.begin());
@@ -185,7 +185,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void closingIsIdempotentAndRefusesWhatComesLater() throws Exception {
+    void closeIsIdempotentAndLaterCallsAreRefused() throws Exception {
         Cluster.Member node = cluster.start(0);
         node.write("x");
         node.node().close();
@@ -227,7 +227,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aTakenPortStopsTheStartAndLetsGoOfTheDirectory() throws Exception {
+    void portInUseFailsTheStartAndUnlocksTheDirectory() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Cluster blocked = Cluster.of(directory, 1).with("muster.node.port", Integer.toString(taken.getLocalPort()));
             DeploymentRejectedException rejected =
@@ -238,23 +238,23 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void whoeverSaysNothingIsSentAwayAfterTheConfiguredTime() throws Exception {
+    void silentConnectionIsClosedAfterTheHandshakeTimeout() throws Exception {
         cluster.with("muster.limits.handshake-timeout", "100ms").start(0);
         int port = cluster.config(0).node().port();
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            // below the default
+            // Shorter than the default handshake timeout.
             silent.setSoTimeout(1_900);
             silent.getInputStream().readAllBytes();
         }
     }
 
     @Test
-    void leadershipIsToldAsAnEventThatCarriesTheTerm() {
+    void leadershipEventsCarryTheTerm() {
         List<ClusterEvent> seen = new CopyOnWriteArrayList<>();
         Cluster.Member node = cluster.start(0);
         node.node().listen(seen::add);
         assertEquals("n1", node.node().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT));
-        // 0 while a busy machine has kept the loop from a turn for an election timeout
+        // The term reads as 0 if a busy machine has stalled the loop for an election timeout.
         long[] leading = new long[1];
         Await.until("it leads", () -> {
             leading[0] = node.leadingTerm();
@@ -270,7 +270,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void anErrorOfTheStateHaltsTheNodeAndNothingIsSkipped() {
+    void stateMachineErrorHaltsTheNodeWithoutSkippingTheEntry() {
         Cluster.Member node = cluster.start(0);
         node.write("before");
         assertThrows(MusterException.class, () -> node.write("die", WriteOptions.of(Duration.ofSeconds(2))));

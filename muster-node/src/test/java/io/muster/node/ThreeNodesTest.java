@@ -78,7 +78,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void writersGoOnWhenLeadersDieAndEveryCallCountsOnce() throws InterruptedException {
+    void writesSurviveLeaderCrashesAndApplyExactlyOnce() throws InterruptedException {
         cluster.leader();
         AtomicBoolean done = new AtomicBoolean();
         ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
@@ -100,8 +100,7 @@ class ThreeNodesTest extends WithCluster {
                 }
             }));
         }
-        // the third node dies whenever it leads, else the one that leads loses its quorum to it: the callers' nodes
-        // live
+        // Only the third node is killed, so the callers' nodes stay up.
         for (int round = 0; round < 3; round++) {
             int before = acknowledged.size();
             Await.until("writes go on", () -> acknowledged.size() > before + 50 || !failures.isEmpty());
@@ -142,7 +141,7 @@ class ThreeNodesTest extends WithCluster {
 
     @Test
     @Tag("deep")
-    void withoutAMajorityWritesAndReadsFailAndWhatWasDefiniteNeverShows() {
+    void callsFailWithoutAMajorityAndDefiniteFailuresAreNeverApplied() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
         List<Cluster.Member> others = cluster.others(leader);
@@ -180,7 +179,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void aLeaderThatIsCutOffAnswersNothingAndItsSuffixGoes() {
+    void isolatedLeaderServesNoCallsAndLosesItsUncommittedEntries() {
         Cluster.Member old = cluster.leader();
         old.write("common");
         long term = old.leadingTerm();
@@ -203,7 +202,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void everythingIsThereAfterAllHaveStopped() {
+    void stateSurvivesARestartOfAllNodes() {
         Cluster.Member leader = cluster.leader();
         for (int i = 1; i <= 30; i++) {
             leader.write("line " + i);
@@ -252,13 +251,13 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void aBlockedStateCausesNoElection() throws Exception {
+    void blockedStateMachineCausesNoElection() throws Exception {
         Cluster.Member leader = cluster.leader();
         leader.write("first");
         long term = leader.leadingTerm();
         Thread blocked = Thread.ofVirtual().start(() -> leader.write("block"));
         Await.until("the state is blocked", () -> leader.status().applierAgeMillis() > 2_000);
-        // waits while a busy machine has kept the loop from a turn for an election timeout
+        // Waits, because a busy machine may have stalled the loop for an election timeout.
         assertEquals(term, leader.node().when(Cluster.GROUP).isLeader().get(20, TimeUnit.SECONDS));
         assertEquals("n" + leader.id().substring(1), leader.status().leaderId());
         cluster.running().forEach(m -> m.journal().gate.countDown());
@@ -267,7 +266,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void sixtyFourWritersShareForcesAndEndInTheSameState() throws InterruptedException {
+    void concurrentWritersShareFsyncsAndReplicasConverge() throws InterruptedException {
         Cluster.Member leader = cluster.leader();
         leader.write("warm");
         long forces = forces(leader);
@@ -317,7 +316,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void aSilentFollowerStopsNobody() {
+    void unreachableFollowerDoesNotBlockWrites() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
         Cluster.Member silent = cluster.others(leader).get(0);

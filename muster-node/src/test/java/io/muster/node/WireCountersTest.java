@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every connection that a running node turns away is counted where an operator looks, and the node goes on. */
+/** A node counts each rejected connection in its metrics, and keeps running. */
 @Timeout(120)
 @Tag("deep")
 class WireCountersTest {
@@ -73,7 +73,7 @@ class WireCountersTest {
         return nodes.get(0).metrics().getOrDefault(name + "{reason=\"" + reason + "\"}", -1L);
     }
 
-    /** Says something to the node n1 and waits until that has closed the connection. */
+    /** Sends bytes to n1 and waits until it closes the connection. */
     private void say(ByteBuffer... words) throws IOException {
         int port = cluster.config(0).node().port();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -86,7 +86,7 @@ class WireCountersTest {
             InputStream in = socket.getInputStream();
             try {
                 while (in.read() >= 0) {
-                    // until the end
+                    // Reads until the connection closes.
                 }
             } catch (SocketException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains("reset"), e::toString);
@@ -118,14 +118,14 @@ class WireCountersTest {
     }
 
     @Test
-    void everyWayOfBeingTurnedAwayHasItsCounter() throws Exception {
+    void eachConnectionRejectionReasonHasACounter() throws Exception {
         long term = nodes.get(0).status(Cluster.GROUP).term();
         assertRefused("bad_magic", ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
         assertRefused("bad_hello", magic(), ByteBuffer.allocate(200).putInt(0, 196));
         assertRefused("too_large", magic(), ByteBuffer.allocate(12).putInt(0, 1 << 30));
         assertRefused("wrong_cluster", magic(), hello(1, "another", "n2"));
         assertRefused("no_common_version", magic(), hello(99, "", "n2"));
-        // n1 dials those with a larger key itself, so a stranger with a smaller one is made up
+        // n1 dials nodes with a larger key itself, so the unknown node needs a smaller key.
         String stranger = "s0";
         for (int i = 1; NodeKey.of(stranger) > NodeKey.of("n1"); i++) {
             stranger = "s" + i;

@@ -69,8 +69,8 @@ public final class AutoRepair implements StartupPhase {
 
     @Override
     public Optional<NodeStorage.Origin> turn(long now) {
-        List<PeerAddress> news = discovery == null ? null : discovery.poll(now);
-        found = news == null ? found : news;
+        List<PeerAddress> lookup = discovery == null ? null : discovery.poll(now);
+        found = lookup == null ? found : lookup;
         if (!asked || now - askedAt > config.timing().electionTimeout().toNanos()) {
             asked = true;
             askedAt = now;

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * the last copy of a cluster.
  */
 public final class BootstrapHandshake implements HandshakePolicy {
-    private final boolean founds;
+    private final boolean bootstraps;
     private volatile int known = 1;
     private volatile List<String> labels = List.of();
     private final NodeEnvironment environment;
     private final RecentRejections rejections = new RecentRejections();
 
-    public BootstrapHandshake(boolean founds, NodeEnvironment environment) {
-        this.founds = founds;
+    public BootstrapHandshake(boolean bootstraps, NodeEnvironment environment) {
+        this.bootstraps = bootstraps;
         this.environment = environment;
     }
 
@@ -37,14 +37,14 @@ public final class BootstrapHandshake implements HandshakePolicy {
 
     @Override
     public HandshakeInfo passport(long peer, @Nullable Hello theirs) {
-        HandshakeInfo.Wish wish = founds ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
-        int voters = founds ? known : 0;
+        HandshakeInfo.Wish wish = bootstraps ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
+        int voters = bootstraps ? known : 0;
         return new HandshakeInfo(
                 0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), false, 0);
     }
 
-    boolean founds() {
-        return founds;
+    boolean bootstraps() {
+        return bootstraps;
     }
 
     /** Tells peers that this node holds a backup. */

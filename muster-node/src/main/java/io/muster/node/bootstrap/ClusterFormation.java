@@ -46,7 +46,7 @@ public final class ClusterFormation implements StartupPhase {
     private final MusterConfig config;
     private final boolean joins;
     private final Transport transport;
-    private final BootstrapHandshake door;
+    private final BootstrapHandshake policy;
     private final Set<String> named = new TreeSet<>();
     private final Set<PeerAddress> configured;
     private final @Nullable Discovery discovery;
@@ -66,23 +66,23 @@ public final class ClusterFormation implements StartupPhase {
     /**
      * The latest answer of a node.
      *
-     * @param founds whether it may be an initial voter
+     * @param bootstraps whether it may be an initial voter
      * @param counts how many initial voters it knows, or 0 if it does not say
      * @param restores whether it holds a backup to restore
      */
-    private record Answer(String id, boolean founds, int counts, boolean restores, long at) {}
+    private record Answer(String id, boolean bootstraps, int counts, boolean restores, long at) {}
 
     /** Creates a formation from the configured peers. {@code discovery} is null if none is configured. */
     public ClusterFormation(
-            MusterConfig config, Transport transport, BootstrapHandshake door, @Nullable Discovery discovery) {
+            MusterConfig config, Transport transport, BootstrapHandshake policy, @Nullable Discovery discovery) {
         this.config = config;
-        this.joins = !door.founds();
+        this.joins = !policy.bootstraps();
         this.transport = transport;
-        this.door = door;
+        this.policy = policy;
         this.discovery = discovery;
         Set<PeerAddress> bare = new LinkedHashSet<>();
         // A restore needs the answers of named peers too. Only a restore brings a fully named list here.
-        boolean asksAll = door.offers() || InitialVoters.allNamed(config);
+        boolean asksAll = policy.offers() || InitialVoters.allNamed(config);
         for (MusterConfig.Peer peer : config.peers().list()) {
             if (peer.id() == null || joins || (asksAll && !config.node().id().equals(peer.id()))) {
                 bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
@@ -115,7 +115,7 @@ public final class ClusterFormation implements StartupPhase {
             askAt = now + PAUSE_NANOS;
             transport.peers(new ArrayList<>(listed));
         }
-        door.counts(initialVoters().size());
+        policy.counts(initialVoters().size());
     }
 
     /** Returns the cluster of a peer, if any has one. */
@@ -130,7 +130,7 @@ public final class ClusterFormation implements StartupPhase {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
         if (complete() && restoring().isEmpty()) {
-            NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(
+            NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(
                     InitialVoters.of(initialVoters()), config.node().clusterName());
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
             return Optional.of(ours ? initialVoters : NodeStorage.Origin.joining(cluster));
@@ -184,7 +184,7 @@ public final class ClusterFormation implements StartupPhase {
 
     private Set<String> initialVoters() {
         Set<String> all = new TreeSet<>(named);
-        heard.values().stream().filter(answer -> answer.founds).forEach(answer -> all.add(answer.id));
+        heard.values().stream().filter(answer -> answer.bootstraps).forEach(answer -> all.add(answer.id));
         return all;
     }
 
@@ -195,11 +195,11 @@ public final class ClusterFormation implements StartupPhase {
     @Override
     public String missing() {
         String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
-        String refused = door.rejections();
+        String refused = policy.rejections();
         if (joins) {
             return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
         }
-        if (!door.offers() && !restoring().isEmpty()) {
+        if (!policy.offers() && !restoring().isEmpty()) {
             return "waiting for " + restoring() + " to restore a backup" + (open.isEmpty() ? "" : "; " + open);
         }
         if (!config.peers().discovered()) {
@@ -222,16 +222,16 @@ public final class ClusterFormation implements StartupPhase {
 
     private String trouble() {
         return (discovery == null || discovery.failure().isEmpty() ? "" : "; " + discovery.failure())
-                + door.rejections();
+                + policy.rejections();
     }
 
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (listed.contains(address)) {
-            boolean founds = !who.passport().wish().joins();
-            int counts = founds && !who.cluster().known() ? who.passport().voters() : 0;
+            boolean bootstraps = !who.passport().wish().joins();
+            int counts = bootstraps && !who.cluster().known() ? who.passport().voters() : 0;
             Answer before =
-                    heard.put(address, new Answer(who.nodeId(), founds, counts, RestoreOffer.of(who) != null, now));
+                    heard.put(address, new Answer(who.nodeId(), bootstraps, counts, RestoreOffer.of(who) != null, now));
             changedAt = before == null ? now : changedAt;
         }
         if (who.cluster().known()) {

@@ -46,7 +46,7 @@ public final class RestoreFormation implements StartupPhase {
     private final RestoredCluster rules;
     private final StagedBackup backup;
     private final Transport transport;
-    private final BootstrapHandshake door;
+    private final BootstrapHandshake policy;
     private final ClusterFormation peers;
     private final RandomGenerator random;
 
@@ -58,27 +58,27 @@ public final class RestoreFormation implements StartupPhase {
     /**
      * Starts to offer the backup.
      *
-     * @param door the handshake policy of the transport
+     * @param policy the handshake policy of the transport
      */
     public RestoreFormation(
             RestoredCluster rules,
             StagedBackup backup,
             Transport transport,
-            BootstrapHandshake door,
+            BootstrapHandshake policy,
             @Nullable Discovery discovery,
             RandomGenerator random) {
         this.config = rules.config();
         this.rules = rules;
         this.backup = backup;
         this.transport = transport;
-        this.door = door;
+        this.policy = policy;
         this.random = random;
         offer(rules.mayRestore() ? RestoreOffer.Stage.WAITS : RestoreOffer.Stage.JOINS);
-        this.peers = new ClusterFormation(config, transport, door, discovery);
+        this.peers = new ClusterFormation(config, transport, policy, discovery);
     }
 
     private void offer(RestoreOffer.Stage stage) {
-        door.offer(new RestoreOffer(backup.description().sha256(), stage));
+        policy.offer(new RestoreOffer(backup.description().sha256(), stage));
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class RestoreFormation implements StartupPhase {
         // A node that starts during a long restore must still get an answer.
         backup.unpack(rules.newCluster(backup, random), () -> transport.poll(0, this));
         return Optional.of(
-                NodeStorage.Origin.founding(rules.voters(), config.node().clusterName()));
+                NodeStorage.Origin.bootstrapping(rules.voters(), config.node().clusterName()));
     }
 
     private boolean needsAll() {

@@ -32,7 +32,7 @@ public final class CallLimiter {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicInteger waiting = new AtomicInteger();
     private final ReentrantLock lock = new UnqueuedLock();
-    private final Condition room = lock.newCondition();
+    private final Condition capacityFreed = lock.newCondition();
     private volatile @Nullable Function<@Nullable CommandId, MusterException> shut;
 
     public CallLimiter(MusterConfig.Limits limits, NodeEnvironment environment) {
@@ -90,7 +90,7 @@ public final class CallLimiter {
                     return refusal;
                 }
                 try {
-                    left = environment.await(lock, room, left);
+                    left = environment.await(lock, capacityFreed, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return refusal;
@@ -98,7 +98,7 @@ public final class CallLimiter {
             }
         } finally {
             // Passes the signal on, because there may be capacity for another waiter.
-            room.signal();
+            capacityFreed.signal();
             lock.unlock();
         }
     }
@@ -141,7 +141,7 @@ public final class CallLimiter {
         if (waiting.get() > 0) {
             lock.lock();
             try {
-                room.signalAll();
+                capacityFreed.signalAll();
             } finally {
                 lock.unlock();
             }
@@ -153,7 +153,7 @@ public final class CallLimiter {
         shut = why;
         lock.lock();
         try {
-            room.signalAll();
+            capacityFreed.signalAll();
         } finally {
             lock.unlock();
         }

@@ -106,7 +106,7 @@ public final class GroupHandle implements Group {
                 : new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() ^ groupContext.id());
     }
 
-    boolean mayHaveHadNamesake() {
+    boolean mayReuseName() {
         return id < 0;
     }
 

@@ -116,7 +116,8 @@ public final class Readiness {
         Membership.Member own = report.members().member(context.self());
         boolean refills = own != null
                 && (MemberInfo.of(own).rises()
-                        || !context.peerAdmission().founds(0, MemberInfo.of(own).data())
+                        || !context.peerAdmission()
+                                .bootstraps(0, MemberInfo.of(own).data())
                         || (refilling.contains(state)
                                 && report.members().electorate().contains(context.self())));
         if (!refills) {

@@ -52,7 +52,7 @@ final class SessionGroup implements Group {
     private long seen() {
         SessionToken token = session.token(name()).orElse(null);
         UUID ours = cluster.get();
-        if (token != null && !token.cluster().equals(ours) && group.mayHaveHadNamesake()) {
+        if (token != null && !token.cluster().equals(ours) && group.mayReuseName()) {
             // The token belongs to a deleted group of the same name.
             session.forget(token);
             return 0;
@@ -128,14 +128,14 @@ final class SessionGroup implements Group {
     @Override
     public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
         Noting<T> noting = new Noting<>(query);
-        Optional<SessionToken> brought = session.token(name());
+        Optional<SessionToken> presented = session.token(name());
         try {
             T answer = reads.read(options, seen(), noting);
             saw(noting.index);
             return answer;
         } catch (SessionTokenException madeUp) {
             // Drops the invalid token, so that the client's next call does not fail too.
-            brought.ifPresent(session::forget);
+            presented.ifPresent(session::forget);
             throw madeUp;
         }
     }

@@ -42,7 +42,7 @@ public final class Watches implements Conditions {
     private final NoticeHub notices;
     private final Queue<Watch<?>> open = new ConcurrentLinkedQueue<>();
     private final Semaphore places = new Semaphore(OPEN_MAX);
-    private volatile GroupView sight;
+    private volatile GroupView view;
     private volatile @Nullable MusterException closed;
 
     /** A condition that a caller waits for. */
@@ -69,12 +69,12 @@ public final class Watches implements Conditions {
     }
 
     /** Creates the conditions of a group. The given view is used until {@link #lookAt} replaces it. */
-    public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView sight) {
+    public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView view) {
         this.notices = new NoticeHub(group, environment);
         this.group = group;
         this.config = config;
         this.environment = environment;
-        this.sight = sight;
+        this.view = view;
     }
 
     /** Returns the subscriptions of the group, which like conditions may precede its replica. */
@@ -83,13 +83,13 @@ public final class Watches implements Conditions {
     }
 
     public void lookAt(GroupView other) {
-        sight = other;
+        view = other;
     }
 
     /** Completes the watches whose condition is met, and removes finished ones. Must not be called concurrently. */
     public void look() {
         if (!open.isEmpty()) {
-            GroupView now = sight;
+            GroupView now = view;
             open.removeIf(watch -> {
                 boolean over = watch.over(now);
                 if (over) {
@@ -113,7 +113,7 @@ public final class Watches implements Conditions {
     }
 
     private <T> CompletableFuture<T> when(Function<GroupView, @Nullable T> condition) {
-        T met = condition.apply(sight);
+        T met = condition.apply(view);
         return met == null
                 ? await(new Plain<>(condition, new CallFuture<>(environment)))
                 : CompletableFuture.completedFuture(met);
@@ -149,7 +149,7 @@ public final class Watches implements Conditions {
             Thread.currentThread().interrupt();
             throw new CallInterruptedException("a leader of group " + group, null);
         } catch (TimeoutException e) {
-            String reason = sight.reason();
+            String reason = view.reason();
             throw new NoQuorumException(
                     "no leader of group " + group + " became known within " + timeout
                             + (reason == null ? "" : "; " + reason),
@@ -167,7 +167,7 @@ public final class Watches implements Conditions {
 
     @Override
     public CompletableFuture<String> leaderChanged() {
-        String present = sight.leader();
+        String present = view.leader();
         return when(now -> {
             String leader = now.leader();
             return leader == null || leader.equals(present) ? null : leader;
@@ -245,7 +245,7 @@ public final class Watches implements Conditions {
 
     private CompletableFuture<List<Member>> members(Predicate<? super Member> wanted, IntPredicate met) {
         MemberWatch watch = new MemberWatch(wanted, met, environment);
-        watch.ask(sight);
+        watch.ask(view);
         return watch.future().isDone() ? watch.future() : await(watch);
     }
 

@@ -157,8 +157,8 @@ public interface NodeEnvironment {
      *
      * @param onFailure called once, before {@link Duty#close}, if an iteration throws
      */
-    default Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
-        return new DutyRunner(duty, bell, onFailure);
+    default Worker worker(Duty duty, WakeSignal wakeSignal, Consumer<Throwable> onFailure) {
+        return new DutyRunner(duty, wakeSignal, onFailure);
     }
 
     /** Parks a caller's thread like {@link LockSupport#parkNanos(Object, long)}. May return early. */

@@ -52,7 +52,7 @@ public record GroupFactory(
         NodePorts node,
         NodeLoop loop,
         StatusView view) {
-    private static final long ROOM_MIN = 64 << 10;
+    private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
         return node.config();
@@ -160,7 +160,7 @@ public record GroupFactory(
      * Returns how many bytes of entries one group may keep in memory: an equal share of a common budget, at most {@code
      * standard}. Entries that do not fit are read back from disk.
      */
-    public static long share(long standard, long room, int groups) {
-        return Math.min(standard, Math.max(ROOM_MIN, room / groups));
+    public static long share(long standard, long budget, int groups) {
+        return Math.min(standard, Math.max(SHARE_BYTES_MIN, budget / groups));
     }
 }

@@ -58,14 +58,14 @@ public final class GroupReconciler {
     /** The maximum number of groups started at once, so that heartbeats are not delayed. */
     private static final int BATCH = 64;
 
-    /** One group of the catalogue on this node. */
+    /** One group of the catalog on this node. */
     private static final class CreatedGroup {
         private final String name;
         private final int id;
         private final String kind;
         private final GroupLifetime lifetime;
         /** Null while it is being opened, and if it does not run here. */
-        private @Nullable LocalGroup unit;
+        private @Nullable LocalGroup localGroup;
 
         private boolean opened;
         private boolean ending;
@@ -95,7 +95,7 @@ public final class GroupReconciler {
     /** A group whose log has been read. The handler is null if its state machine could not be created. */
     private record Ready(CreatedGroup created, @Nullable CommandHandler handler, String problem, Restored restored) {}
 
-    private final GroupFactory maker;
+    private final GroupFactory factory;
     private final GroupTable table;
     private final GroupCatalog catalog;
     private final LocalGroup list;
@@ -107,7 +107,7 @@ public final class GroupReconciler {
     private final Set<Integer> stored;
     private final long patience;
     private @Nullable CompletableFuture<Boolean> asked;
-    private boolean level;
+    private boolean caughtUp;
     private boolean more;
     private long seen = -1;
     private long followAt;
@@ -115,13 +115,13 @@ public final class GroupReconciler {
 
     /** Creates a reconciler. {@code list} is the group that replicates the catalog. */
     public GroupReconciler(
-            GroupFactory maker,
+            GroupFactory factory,
             GroupTable table,
             GroupCatalog catalog,
             LocalGroup list,
             NodeStorage storage,
             Map<String, Supplier<CommandHandler>> kinds) {
-        this.maker = maker;
+        this.factory = factory;
         this.table = table;
         this.catalog = catalog;
         this.list = list;
@@ -130,12 +130,12 @@ public final class GroupReconciler {
         this.stored = new TreeSet<>(storage.log().groups());
         stored.addAll(storage.snapshots().groups());
         stored.removeIf(id -> id >= 0);
-        this.patience = maker.config().timing().electionTimeout().toNanos();
+        this.patience = factory.config().timing().electionTimeout().toNanos();
     }
 
     /** Called once a tick. */
     public void tick(long now) {
-        if (!isLevel()) {
+        if (!isCaughtUp()) {
             return;
         }
         for (int i = ready.size(); i > 0; i--) {
@@ -159,9 +159,9 @@ public final class GroupReconciler {
         }
     }
 
-    private boolean isLevel() {
+    private boolean isCaughtUp() {
         CompletableFuture<Boolean> question = asked;
-        if (level) {
+        if (caughtUp) {
             return true;
         }
         if (question == null) {
@@ -169,12 +169,12 @@ public final class GroupReconciler {
             asked = SystemThreads.asSystem(() -> list.handle().readAsync(options, () -> true));
         } else if (question.isDone()) {
             asked = null;
-            level = !question.isCompletedExceptionally();
-            if (level) {
+            caughtUp = !question.isCompletedExceptionally();
+            if (caughtUp) {
                 table.known();
             }
         }
-        return level;
+        return caughtUp;
     }
 
     private void compare(long now) {
@@ -205,7 +205,7 @@ public final class GroupReconciler {
         stored.forEach(this::forget);
         stored.clear();
         if (!fresh.isEmpty()) {
-            maker.environment().runFileTask("muster-groups", () -> open(fresh, wanted));
+            factory.environment().runFileTask("muster-groups", () -> open(fresh, wanted));
         }
     }
 
@@ -238,7 +238,7 @@ public final class GroupReconciler {
                 problems.put(each.getKey(), "no state machine of kind '" + each.getValue() + "' could be made: " + e);
             }
         }
-        maker.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
+        factory.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
             for (CreatedGroup created : fresh) {
                 ready.add(new Ready(
                         created,
@@ -254,26 +254,26 @@ public final class GroupReconciler {
      * has lost its data gets the entry from the leader instead.
      */
     private List<Write> first(List<CreatedGroup> fresh, Map<Integer, CommandHandler> runs) {
-        List<Write> unit = new ArrayList<>();
+        List<Write> batch = new ArrayList<>();
         for (CreatedGroup created : fresh) {
             Restored found = storage.restored(created.id);
             boolean unknown = found.terms().lastIndex() == 0 && found.snapshot() == null;
-            if (runs.containsKey(created.id) && unknown && founds(created)) {
+            if (runs.containsKey(created.id) && unknown && bootstraps(created)) {
                 Entry entry = new Entry(1, 1, EntryKind.CONFIG, created.members);
-                unit.add(new Write.Append(created.id, 1, List.of(entry)));
-                unit.add(new Write.SaveHardState(created.id, 2, new HardState(1, 0, 1)));
+                batch.add(new Write.Append(created.id, 1, List.of(entry)));
+                batch.add(new Write.SaveHardState(created.id, 2, new HardState(1, 0, 1)));
             }
         }
-        return unit;
+        return batch;
     }
 
-    private boolean founds(CreatedGroup created) {
+    private boolean bootstraps(CreatedGroup created) {
         Membership.Member self =
-                Membership.decode(created.members).member(maker.node().self());
+                Membership.decode(created.members).member(factory.node().self());
         return self != null
-                && maker.node()
+                && factory.node()
                         .peerAdmission()
-                        .founds(created.id, MemberInfo.of(self).data());
+                        .bootstraps(created.id, MemberInfo.of(self).data());
     }
 
     private void begin(Ready group) {
@@ -299,35 +299,36 @@ public final class GroupReconciler {
             table.absent(created.name, created.id, problem);
             return;
         }
-        Watches watches = new Watches(created.name, maker.config(), maker.environment(), () -> "it begins");
-        LocalGroup unit = maker.make(created.name, created.id, handler, group.restored, created.lifetime, watches);
-        created.unit = unit;
-        maker.loop().add(unit.driver());
-        table.add(created.name, unit);
-        if (maker.health().failure() != null) {
+        Watches watches = new Watches(created.name, factory.config(), factory.environment(), () -> "it begins");
+        LocalGroup localGroup =
+                factory.make(created.name, created.id, handler, group.restored, created.lifetime, watches);
+        created.localGroup = localGroup;
+        factory.loop().add(localGroup.driver());
+        table.add(created.name, localGroup);
+        if (factory.health().failure() != null) {
             // A concurrent failure has closed only the groups that existed at that moment.
-            watches.close(maker.health().refusal(null));
+            watches.close(factory.health().refusal(null));
         }
-        Status status = unit.driver().snapshot().status();
+        Status status = localGroup.driver().snapshot().status();
         // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
         PublishedStatus known = status.membership().members().isEmpty()
                 ? list.driver().snapshot()
-                : unit.driver().snapshot();
+                : localGroup.driver().snapshot();
         for (Membership.Member member : known.status().membership().members()) {
-            if (maker.node().connected(member.key())) {
-                unit.driver().hear(new Input.PeerReachable(member.key()));
+            if (factory.node().connected(member.key())) {
+                localGroup.driver().hear(new Input.PeerReachable(member.key()));
             }
-            if (maker.view().reached(known, member.key())) {
+            if (factory.view().reached(known, member.key())) {
                 // Existing groups got this event when the peer became responsive.
-                unit.driver().hear(new Input.PeerSilent(member.key(), false));
+                localGroup.driver().hear(new Input.PeerSilent(member.key(), false));
             }
         }
-        maker.node().membersChanged();
-        maker.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
+        factory.node().membersChanged();
+        factory.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
     }
 
     private String self() {
-        return maker.config().node().id();
+        return factory.config().node().id();
     }
 
     private static void look(CreatedGroup created, Restored restored) {
@@ -342,22 +343,22 @@ public final class GroupReconciler {
 
     /** Advances the shutdown of a deleted group, and returns whether it is complete. */
     private boolean ended(CreatedGroup created, long now) {
-        LocalGroup unit = created.unit;
+        LocalGroup localGroup = created.localGroup;
         if (!created.opened) {
             return false;
         }
-        if (unit != null && !created.lifetime.over()) {
+        if (localGroup != null && !created.lifetime.over()) {
             // The group stays for this iteration, so that queued calls are answered.
             created.lifetime.end();
             return false;
         }
-        if (unit != null) {
-            stop(created, unit);
+        if (localGroup != null) {
+            stop(created, localGroup);
             created.reportAt = now + TickClock.BINDING.toNanos();
         }
         GroupCatalog.Listed entry = catalog.groups().get(created.name);
         boolean listed = entry != null && entry.id() == created.id;
-        if (entry != null && listed && !entry.left().contains(maker.node().self())) {
+        if (entry != null && listed && !entry.left().contains(factory.node().self())) {
             if (created.reportAt - now <= 0) {
                 created.reportAt = now + patience;
                 report(created);
@@ -377,7 +378,7 @@ public final class GroupReconciler {
         GroupCatalog.Order order = new GroupCatalog.Left(
                 created.name,
                 created.id,
-                maker.node().self(),
+                factory.node().self(),
                 created.configured.term(),
                 created.configured.index(),
                 created.members.toArray());
@@ -385,22 +386,22 @@ public final class GroupReconciler {
         var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
     }
 
-    private void stop(CreatedGroup created, LocalGroup unit) {
-        Status last = unit.driver().status();
-        created.saw(unit.driver().configuration(), last.membership().encode());
-        maker.loop().remove(unit.driver());
-        unit.driver().close(call -> GroupLifetime.deleted(created.name, call));
+    private void stop(CreatedGroup created, LocalGroup localGroup) {
+        Status last = localGroup.driver().status();
+        created.saw(localGroup.driver().configuration(), last.membership().encode());
+        factory.loop().remove(localGroup.driver());
+        localGroup.driver().close(call -> GroupLifetime.deleted(created.name, call));
         table.remove(created.name);
-        unit.watches().close(GroupLifetime.deleted(created.name, null));
-        created.unit = null;
-        maker.node().membersChanged();
-        maker.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
+        localGroup.watches().close(GroupLifetime.deleted(created.name, null));
+        created.localGroup = null;
+        factory.node().membersChanged();
+        factory.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
     }
 
     /** Frees a group's disk space. The log goes first, because a compacted log is invalid without its snapshot. */
     private void forget(int id) {
-        Runnable then = () -> maker.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
-        maker.loop().log().offer(new LogTask.Forget(id, then));
+        Runnable then = () -> factory.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
+        factory.loop().log().offer(new LogTask.Forget(id, then));
     }
 
     /**
@@ -414,16 +415,19 @@ public final class GroupReconciler {
         }
         Set<String> differ = new TreeSet<>();
         for (CreatedGroup created : createdGroups.values()) {
-            LocalGroup unit = created.unit;
-            Status group = unit == null ? null : unit.driver().snapshot().status();
-            if (unit == null || group == null || group.leader() != maker.node().self()) {
+            LocalGroup localGroup = created.localGroup;
+            Status group =
+                    localGroup == null ? null : localGroup.driver().snapshot().status();
+            if (localGroup == null
+                    || group == null
+                    || group.leader() != factory.node().self()) {
                 continue;
             }
             AdminRequest adminRequest = AdminRequest.towards(group.membership(), model.committed());
             if (!adminRequest.changes().isEmpty()) {
                 differ.add(created.name);
                 if (quarantined.contains(created.name)) {
-                    unit.driver().coordinator().ask(adminRequest, refusal -> {});
+                    localGroup.driver().coordinator().ask(adminRequest, refusal -> {});
                 }
             }
         }

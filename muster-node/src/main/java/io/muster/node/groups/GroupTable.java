@@ -82,9 +82,9 @@ public final class GroupTable {
      * @throws NotReadyException if this node does not know yet which groups there are
      */
     public LocalGroup demand(String name) {
-        LocalGroup unit = all.get(name);
-        if (unit != null) {
-            return unit;
+        LocalGroup localGroup = all.get(name);
+        if (localGroup != null) {
+            return localGroup;
         }
         if (catalog == null) {
             throw new IllegalArgumentException("this node has no group '" + name + "', only " + names());
@@ -107,9 +107,9 @@ public final class GroupTable {
         known = true;
     }
 
-    void add(String name, LocalGroup unit) {
+    void add(String name, LocalGroup localGroup) {
         Map<String, LocalGroup> next = new LinkedHashMap<>(all);
-        next.put(name, unit);
+        next.put(name, localGroup);
         all = Collections.unmodifiableMap(next);
     }
 

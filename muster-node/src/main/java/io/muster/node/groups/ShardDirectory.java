@@ -44,7 +44,7 @@ public final class ShardDirectory {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String TOPIC = "muster.placement.leaders";
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int REPORT_BYTES = 33;
 
     private final GroupFactory node;
@@ -58,7 +58,7 @@ public final class ShardDirectory {
     private final Map<String, Boolean> enabled = new ConcurrentSkipListMap<>();
 
     private Map<Integer, LeaderReport> sent = Map.of();
-    private long lookAt;
+    private long checkAt;
     private long sendAt;
 
     /** Gives each group its floor. Returns a directory that receives reports, or null if no group is placed. */
@@ -80,8 +80,8 @@ public final class ShardDirectory {
         this.requests = requests;
         this.storage = storage;
         this.floors = floors;
-        this.lookAt = node.environment().nanoTime();
-        this.sendAt = lookAt;
+        this.checkAt = node.environment().nanoTime();
+        this.sendAt = checkAt;
         table.staticGroups().values().stream()
                 .filter(group -> group.driver().placement().placed())
                 .forEach(group -> shards.put(group.driver().id(), group));
@@ -110,8 +110,8 @@ public final class ShardDirectory {
                 reopened(Objects.requireNonNull(shards.get(id)));
             }
         }
-        if (now - lookAt >= 0) {
-            lookAt = now + LOOK_NANOS;
+        if (now - checkAt >= 0) {
+            checkAt = now + POLL_NANOS;
             report(now);
         }
     }

@@ -102,14 +102,14 @@ public final class GroupDriver {
             // The leaders of shards are spread by weight.
             coordinator.ignorePriority();
         }
-        SessionOpener keeper = groupContext.sessionOpener(this::knownCommit);
+        SessionOpener sessionOpener = groupContext.sessionOpener(this::knownCommit);
         CommandCompatibility versions =
                 groupContext.compatibility(() -> snapshot().status().membership());
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),
                 proposals,
-                keeper,
+                sessionOpener,
                 coordinator.placement(),
                 versions,
                 groupContext.seed());
@@ -261,8 +261,8 @@ public final class GroupDriver {
     }
 
     /** Passes a change in a peer's reachability to the replica. */
-    public void hear(Input news) {
-        step(news);
+    public void hear(Input input) {
+        step(input);
     }
 
     /** Reports that the event loop was paused since a tick, so the next messages may be equally old. */
@@ -409,7 +409,7 @@ public final class GroupDriver {
         switch (effect) {
             case Write write -> {
                 leadership.onWrite(write);
-                outlets.unit().add(write);
+                outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
                 if (fence.says(send.message())) {

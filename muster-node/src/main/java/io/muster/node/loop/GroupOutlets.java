@@ -11,7 +11,7 @@ import java.util.List;
 /** The destinations of the effects of a {@link GroupDriver}. */
 interface GroupOutlets {
     /** Returns the write batch of this loop iteration. */
-    List<Write> unit();
+    List<Write> writeBatch();
 
     /** Returns the mailbox of the log thread. */
     Mailbox<LogTask> log();

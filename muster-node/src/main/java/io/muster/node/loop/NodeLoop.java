@@ -67,7 +67,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     }
 
     /** The callbacks from the event loop to the node's supervisor. */
-    public interface Life {
+    public interface Supervisor {
         /** Called once a tick, on the loop. */
         void ticked(long nowNanos);
 
@@ -89,9 +89,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     private final Transport transport;
     private final TickClock clock;
-    private final Life life;
-    private final WakeSignal bell = new WakeSignal();
-    private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, bell);
+    private final Supervisor supervisor;
+    private final WakeSignal wakeSignal = new WakeSignal();
+    private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, wakeSignal);
     private final Mailbox<Request> requests;
     private final GroupScheduler groups = new GroupScheduler();
     // Cached to avoid an allocation in each iteration.
@@ -100,7 +100,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private List<Arrival> arrived = new ArrayList<>();
     // Events of newly connected peers, held until their identity is durable.
     private List<Arrival> held = new ArrayList<>();
-    private List<Write> unit = new ArrayList<>();
+    private List<Write> writeBatch = new ArrayList<>();
     private Mailbox<LogTask> log;
     private ApplierPool appliers = ApplierPool.NONE;
     private Mailbox<SnapshotTask> snapshotWorker;
@@ -110,21 +110,21 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private long now;
     private long term;
 
-    public NodeLoop(Transport transport, TickClock clock, Life life, int calls) {
+    public NodeLoop(Transport transport, TickClock clock, Supervisor supervisor, int calls) {
         this.transport = transport;
         this.clock = clock;
-        this.life = life;
-        this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, bell);
-        this.log = new Mailbox<>(LogTask.class, 1, bell);
-        this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, bell);
-        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 1, bell);
-        bell.wakeBy(transport::wakeup);
+        this.supervisor = supervisor;
+        this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, wakeSignal);
+        this.log = new Mailbox<>(LogTask.class, 1, wakeSignal);
+        this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, wakeSignal);
+        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 1, wakeSignal);
+        wakeSignal.wakeBy(transport::wakeup);
     }
 
     /** Connects the threads that work for the loop; before it starts. */
-    public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker carrier) {
-        snapshotWorker = carrier.tasks();
-        pieces = carrier.pieces();
+    public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker worker) {
+        snapshotWorker = worker.tasks();
+        pieces = worker.pieces();
         log = logTasks;
         appliers = applying;
     }
@@ -144,8 +144,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         groups.remove(group);
     }
 
-    public WakeSignal bell() {
-        return bell;
+    public WakeSignal wakeSignal() {
+        return wakeSignal;
     }
 
     public Mailbox<LoopEvent> events() {
@@ -178,12 +178,12 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             term = highest;
             transport.ownTerm(term);
         }
-        if (!unit.isEmpty()) {
-            List<Write> full = unit;
-            unit = new ArrayList<>();
+        if (!writeBatch.isEmpty()) {
+            List<Write> full = writeBatch;
+            writeBatch = new ArrayList<>();
             // Sends before the local write, because replication to a follower takes longer.
             transport.flush();
-            if (!log.offer(new LogTask.Unit(full))) {
+            if (!log.offer(new LogTask.Batch(full))) {
                 halt("the log thread takes no more writes");
             }
         }
@@ -201,7 +201,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         }
         for (int i = 0; i < arrived.size(); i++) {
             Arrival arrival = arrived.get(i);
-            if (life.mayCount(arrival.peer())) {
+            if (supervisor.mayCount(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.Said)) {
                 // Messages may be dropped at the limit, but connection events must be kept.
@@ -219,7 +219,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             if (clock.stoodStill(before, next)) {
                 groups.forEach(group -> group.stoodStill(before));
             }
-            life.ticked(nowNanos);
+            supervisor.ticked(nowNanos);
             groups.tick(tick);
         }
     }
@@ -263,7 +263,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         switch (call) {
             case DirectCall.Request request -> router.onRequest(peer, request);
             case DirectCall.Response response -> router.onResponse(peer, response);
-            case DirectCall.Clock time -> life.clockReceived(peer, time);
+            case DirectCall.Clock time -> supervisor.clockReceived(peer, time);
         }
     }
 
@@ -285,17 +285,17 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public void idle(long nowNanos) {
-        bell.sleep();
+        wakeSignal.sleep();
         boolean nothing = events.isEmpty() && requests.isEmpty() && (router == null || router.isIdle());
         transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
-        bell.awake();
+        wakeSignal.awake();
     }
 
     /** Ends every call, then the connections: the peers see that at once. */
     @Override
     public void close() {
         events.close(event -> {});
-        groups.forEach(group -> group.close(life::closing));
+        groups.forEach(group -> group.close(supervisor::closing));
         requests.close(this::refuse);
         if (router != null) {
             router.close();
@@ -305,8 +305,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     private void refuse(Request request) {
         switch (request) {
-            case WriteCall call -> call.fail(life.closing(call.id));
-            case ReadCall call -> call.mayRun.settleFailure(life.closing(null));
+            case WriteCall call -> call.fail(supervisor.closing(call.id));
+            case ReadCall call -> call.mayRun.settleFailure(supervisor.closing(null));
             case Request.Run run -> {}
         }
     }
@@ -343,12 +343,12 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
-        life.identified(address, who);
+        supervisor.identified(address, who);
     }
 
     @Override
-    public List<Write> unit() {
-        return unit;
+    public List<Write> writeBatch() {
+        return writeBatch;
     }
 
     @Override
@@ -398,6 +398,6 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public void halt(String reason) {
-        life.halt(reason);
+        supervisor.halt(reason);
     }
 }

@@ -80,10 +80,10 @@ final class ReplicaSteps {
             return;
         }
         // the first step is a tick, which makes log and snapshot agree
-        Input news = begun ? fence.takeDisowned() : null;
+        Input identityChange = begun ? fence.takeDisowned() : null;
         begun = true;
-        if (news != null) {
-            step(news);
+        if (identityChange != null) {
+            step(identityChange);
         }
         step(input);
     }

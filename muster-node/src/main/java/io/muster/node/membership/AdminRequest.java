@@ -102,7 +102,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         }
         Map<Long, MemberInfo> voters = voters(group, open, completed);
         if (!open.isEmpty() && !voters.isEmpty()) {
-            demandState(voters.values());
+            requireVoterWithState(voters.values());
             if (voters.keySet().stream().noneMatch(mayLead::test)) {
                 throw new IllegalArgumentException("no node could lead any more: " + ids(voters.values())
                         + " never lead because of their muster.leadership.preference");
@@ -134,7 +134,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     /** Requires a voter that is not a witness. Witnesses alone could commit entries that no voter applies. */
-    private static void demandState(Collection<MemberInfo> voters) {
+    private static void requireVoterWithState(Collection<MemberInfo> voters) {
         if (voters.stream().allMatch(MemberInfo::witness)) {
             throw new IllegalArgumentException("no voter with a state would be left");
         }

@@ -30,7 +30,7 @@ final class Autopilot {
     private final DeadMemberCleanup dead;
     // The inputs of the last check, which is skipped while they are unchanged.
     private Membership known = Membership.NONE;
-    private long news;
+    private long peerVersion;
     // Whether the check must be repeated even with unchanged inputs.
     private boolean pending;
     private boolean keepsMembers;
@@ -49,7 +49,7 @@ final class Autopilot {
     /** Returns the changes that the leader should make now; none while another change is in progress. */
     List<Membership.Change> due(Status seen, long now) {
         PeerAdmission others = node.peerAdmission();
-        boolean same = seen.membership().equals(known) && others.news() == news;
+        boolean same = seen.membership().equals(known) && others.peerVersion() == peerVersion;
         boolean patient = !naming || nameAt - now > 0;
         List<Membership.Change> gone = keepsMembers ? List.of() : dead.due(seen, now);
         if (seen.membershipIndex() > seen.commit()) {
@@ -62,7 +62,7 @@ final class Autopilot {
             return List.of();
         }
         known = seen.membership();
-        news = others.news();
+        peerVersion = others.peerVersion();
         List<Membership.Change> due = new ArrayList<>();
         present(seen, due);
         again(seen.membership(), now, due);

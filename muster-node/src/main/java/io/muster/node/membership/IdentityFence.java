@@ -29,8 +29,8 @@ public final class IdentityFence {
     private final BooleanSupplier complete;
     // The inputs of the last check, and the members whose directory did not match.
     private Membership known = Membership.NONE;
-    private long news = -1;
-    private Set<Long> strangers = Set.of();
+    private long peerVersion = -1;
+    private Set<Long> mismatched = Set.of();
     // The value last passed to the replica.
     private boolean disowned;
 
@@ -111,24 +111,24 @@ public final class IdentityFence {
             return false;
         }
         Membership now = newest.get();
-        long latest = others.news();
+        long latest = others.peerVersion();
         // The comparison is cheap, because it is almost always the same instance.
-        if (latest != news || !Objects.equals(now, known)) {
-            strangers = strangers(now);
+        if (latest != peerVersion || !Objects.equals(now, known)) {
+            mismatched = mismatched(now);
             known = now;
-            news = latest;
+            peerVersion = latest;
         }
-        return strangers.isEmpty() || !strangers.contains(key);
+        return mismatched.isEmpty() || !mismatched.contains(key);
     }
 
-    private Set<Long> strangers(Membership now) {
+    private Set<Long> mismatched(Membership now) {
         Set<Long> found = new TreeSet<>();
         for (Membership.Member member : now.members()) {
             long key = member.key();
             long named = MemberInfo.of(member).data();
             // A demoted member still votes in the joint configuration, but that vote belongs to its old directory.
             boolean leaves = member.outgoing() && member.standing() != Standing.VOTER;
-            boolean doubted = strangers.contains(key) || others.peerRegistry().isAheadOfLog(key);
+            boolean doubted = mismatched.contains(key) || others.peerRegistry().isAheadOfLog(key);
             boolean other = key == self
                     ? !others.isMeant(group, named)
                     : isOther(named, others.peerRegistry().data(key)) || (doubted && named == 0);

@@ -16,22 +16,22 @@ import java.util.function.LongToIntFunction;
  */
 @ConfinedTo("loop")
 final class LeaderPriority {
-    static final int LOOKS = 5;
-    static final int LOOKS_MAX = LOOKS << 7;
+    static final int CHECKS = 5;
+    static final int CHECKS_MAX = CHECKS << 7;
     private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
 
     private final int own;
     private final LongToIntFunction eagerness;
     private final long pause;
-    private boolean looked;
-    private long lookAt;
+    private boolean checked;
+    private long checkAt;
     private long term;
     private long candidate;
     // The last log index at the previous check.
     private long ended;
     // The consecutive checks that have found this candidate, and how many are needed.
     private int found;
-    private int needed = LOOKS;
+    private int needed = CHECKS;
     private long handedOverAt;
 
     /**
@@ -46,25 +46,25 @@ final class LeaderPriority {
 
     /** Returns the key of the voter that should take over now, or 0 if there is none. */
     long due(Status seen, long now) {
-        if (looked && lookAt - now > 0) {
+        if (checked && checkAt - now > 0) {
             return 0;
         }
-        looked = true;
-        lookAt = now + pause;
+        checked = true;
+        checkAt = now + pause;
         long preferred = preferred(seen);
         boolean same = preferred == candidate && seen.term() == term;
         candidate = preferred;
         term = seen.term();
         ended = seen.last();
         found = preferred == 0 ? 0 : same ? found + 1 : 1;
-        if (needed > LOOKS && now - handedOverAt > FORGET_NANOS) {
-            needed = LOOKS;
+        if (needed > CHECKS && now - handedOverAt > FORGET_NANOS) {
+            needed = CHECKS;
         }
         if (found < needed) {
             return 0;
         }
         found = 0;
-        needed = Math.min(2 * needed, LOOKS_MAX);
+        needed = Math.min(2 * needed, CHECKS_MAX);
         handedOverAt = now;
         return preferred;
     }

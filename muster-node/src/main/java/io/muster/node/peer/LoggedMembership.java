@@ -57,8 +57,8 @@ record LoggedMembership(
             return any() && member(peer) == null;
         }
         // The groups in which this node may vote before its directory is recorded; see NodeMetadata.isMeant.
-        List<Status> founded = own.arrives() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
-        return Stream.concat(named.stream(), founded.stream().filter(each -> knowsBy(each, self, 0)))
+        List<Status> bootstrapped = own.arrives() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
+        return Stream.concat(named.stream(), bootstrapped.stream().filter(each -> knowsBy(each, self, 0)))
                 .allMatch(each -> each.membership().member(peer) == null);
     }
 

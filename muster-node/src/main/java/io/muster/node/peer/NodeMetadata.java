@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     member of static groups added later
  * @param namedAt the sum of the configuration indexes at the last readmission, or 0; stored because after a restart the
  *     log may not show them as committed
- * @param lives the ids of the latest incarnations, newest first
+ * @param incarnations the ids of the latest incarnations, newest first
  */
 public record NodeMetadata(
         long data,
@@ -36,12 +36,12 @@ public record NodeMetadata(
         boolean witness,
         boolean resident,
         long namedAt,
-        List<Long> lives) {
+        List<Long> incarnations) {
     /** Most peers that are remembered: more than a cluster has members. */
     static final int MET_MAX = 240;
 
     /** The number of incarnations kept. An old copy is detected unless it has started more often in isolation. */
-    static final int LIVES_MAX = 32;
+    static final int INCARNATIONS_MAX = 32;
 
     /** A peer's directory id, start count and incarnation at its last handshake. */
     public record Met(long data, long starts, long life) {
@@ -74,7 +74,7 @@ public record NodeMetadata(
 
     public NodeMetadata {
         met = Collections.unmodifiableMap(new TreeMap<>(met));
-        lives = List.copyOf(lives);
+        incarnations = List.copyOf(incarnations);
     }
 
     /** Creates the metadata of a node that is not a witness and has no history. */
@@ -88,8 +88,9 @@ public record NodeMetadata(
 
     /** Returns a copy that records another start. */
     public NodeMetadata started(long life) {
-        List<Long> next =
-                Stream.concat(Stream.of(life), lives.stream()).limit(LIVES_MAX).toList();
+        List<Long> next = Stream.concat(Stream.of(life), incarnations.stream())
+                .limit(INCARNATIONS_MAX)
+                .toList();
         return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
     }
 
@@ -104,12 +105,12 @@ public record NodeMetadata(
                 witness,
                 false,
                 0,
-                lives.stream().limit(1).toList());
+                incarnations.stream().limit(1).toList());
     }
 
     /** Returns the id of the current incarnation, or 0 if there is none. */
-    public long life() {
-        return lives.isEmpty() ? 0 : lives.getFirst();
+    public long incarnation() {
+        return incarnations.isEmpty() ? 0 : incarnations.getFirst();
     }
 
     /** Returns a quarantined copy with a new id, for a directory that was rolled back. */
@@ -134,7 +135,7 @@ public record NodeMetadata(
 
     /** Returns a copy marked as {@link #resident}. */
     public NodeMetadata settled() {
-        return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, incarnations);
     }
 
     /**
@@ -150,32 +151,32 @@ public record NodeMetadata(
 
     /** Returns a copy for a node that has lost its log. It neither votes nor bootstraps until it is readmitted. */
     public NodeMetadata afterDataLoss() {
-        return new NodeMetadata(data, starts, true, true, met, false, false, 0, lives);
+        return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
     }
 
     /** Returns a quarantined copy, which no longer counts as an initial voter. */
     NodeMetadata inQuarantine() {
-        return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, lives);
+        return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, incarnations);
     }
 
     /** Returns a copy whose quarantine has ended. */
     NodeMetadata readmitted(long configured) {
-        return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, lives);
+        return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);
     }
 
     public NodeMetadata ofWitness(boolean is) {
-        return new NodeMetadata(data, starts, quarantined, joins, met, is, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, met, is, resident, namedAt, incarnations);
     }
 
     public NodeMetadata meeting(long key, Met peer) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.put(key, peer);
-        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);
     }
 
     NodeMetadata forgetting(long key) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.remove(key);
-        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);
     }
 }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
- * 8  4 crc32c of 12..8191  24 8 data                  40 4 flags: 1 astray, 2 joins,
+ * 8  4 crc32c of 12..8191  24 8 data                  40 4 flags: 1 quarantined, 2 joins,
  *                                                                        4 witness, 8 resident
- * 12 4 version = 1         48 count times: key u64 | data u64 | starts u64 | life u64
- *                          7928 32 times: life u64 of one of the last starts
+ * 12 4 version = 1         48 count times: key u64 | data u64 | starts u64 | incarnation u64
+ *                          7928 32 times: incarnation u64 of one of the last starts
  *                          8184 8 named at
  * </pre>
  */
@@ -36,7 +36,7 @@ public final class NodeMetadataFile {
     private static final int CRC_FROM = 12;
     private static final int HEAD = 48;
     private static final int NAMED = SLOT - 8;
-    private static final int LIVES = NAMED - 8 * NodeMetadata.LIVES_MAX;
+    private static final int INCARNATIONS = NAMED - 8 * NodeMetadata.INCARNATIONS_MAX;
     private static final int QUARANTINED = 1;
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
@@ -128,9 +128,9 @@ public final class NodeMetadataFile {
                             bytes.getLong(entry + 8), bytes.getLong(entry + 16), bytes.getLong(entry + 24)));
         }
         // Older releases wrote zeros here.
-        List<Long> lives = IntStream.range(0, NodeMetadata.LIVES_MAX)
-                .mapToObj(start -> bytes.getLong(at + LIVES + 8 * start))
-                .takeWhile(life -> life != 0)
+        List<Long> incarnations = IntStream.range(0, NodeMetadata.INCARNATIONS_MAX)
+                .mapToObj(start -> bytes.getLong(at + INCARNATIONS + 8 * start))
+                .takeWhile(incarnation -> incarnation != 0)
                 .toList();
         int flags = bytes.getInt(at + 40);
         return new NodeMetadata(
@@ -142,7 +142,7 @@ public final class NodeMetadataFile {
                 (flags & WITNESS) != 0,
                 (flags & RESIDENT) != 0,
                 bytes.getLong(at + NAMED),
-                lives);
+                incarnations);
     }
 
     private static ByteBuffer encode(NodeMetadata metadata, long page) {
@@ -161,8 +161,8 @@ public final class NodeMetadataFile {
                 .putLong(peer.data())
                 .putLong(peer.starts())
                 .putLong(peer.life()));
-        slot.position(LIVES);
-        metadata.lives().forEach(slot::putLong);
+        slot.position(INCARNATIONS);
+        metadata.incarnations().forEach(slot::putLong);
         slot.putInt(8, RecordFormat.crc(slot, CRC_FROM, SLOT - CRC_FROM));
         return slot.clear();
     }

@@ -95,7 +95,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 config.membership().witness(),
                 own.quarantined() ? 0 : loggedData(peer),
                 List.copyOf(peerRegistry.labels().own()),
-                own.lives().stream().skip(1).toList(),
+                own.incarnations().stream().skip(1).toList(),
                 answers ? Set.of() : peerRegistry.commands(),
                 !answers,
                 answers ? 0 : clockGuard.reported());
@@ -196,7 +196,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** Returns whether a group's first configuration refers to this node's directory. Any thread may call this. */
-    public boolean founds(int group, long named) {
+    public boolean bootstraps(int group, long named) {
         return metadata.now().isMeant(group, named);
     }
 
@@ -320,7 +320,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** Returns a number that grows whenever this node's identity or a peer's record changes. */
-    public long news() {
+    public long peerVersion() {
         return identity.version() + peerRegistry.version();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It resumes an earlier attempt. Each step handles at most one chunk, so other work does not wait long.
  */
-@ConfinedTo("courier")
+@ConfinedTo("snapshot")
 final class SnapshotFetch {
     private final SnapshotStore store;
     private final Pace pace;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot stays open until its download ends, even if newer ones are taken.
  */
-@ConfinedTo("courier")
+@ConfinedTo("snapshot")
 final class SnapshotSender {
     /** The maximum number of open snapshots. Each holds a chunk in memory. */
     private static final int OPEN_MAX = 8;
@@ -40,9 +40,9 @@ final class SnapshotSender {
     private final LinkedHashMap<Key, Lent> lent = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The peer that was served last, and when. */
-    private long fed;
+    private long servedPeer;
 
-    private long fedAt;
+    private long servedAt;
 
     SnapshotSender(SnapshotStore store) {
         this.store = store;
@@ -55,17 +55,17 @@ final class SnapshotSender {
      */
     Call newest(long peer, Call.SnapshotAsk ask, long nowNanos, long quietNanos) {
         SnapshotMark newest = store.marks(ask.group()).stream().findFirst().orElse(null);
-        boolean free = fed == 0 || fed == peer || nowNanos - fedAt >= quietNanos;
+        boolean free = servedPeer == 0 || servedPeer == peer || nowNanos - servedAt >= quietNanos;
         if (newest == null || newest.last().index() < ask.last().index() || !free) {
             return Call.SnapshotPiece.gone(ask);
         }
-        feeds(peer, nowNanos);
+        markServed(peer, nowNanos);
         return new Call.SnapshotHeld(ask.group(), ask.token(), newest);
     }
 
-    private void feeds(long peer, long nowNanos) {
-        fed = peer;
-        fedAt = nowNanos;
+    private void markServed(long peer, long nowNanos) {
+        servedPeer = peer;
+        servedAt = nowNanos;
     }
 
     /**
@@ -84,7 +84,7 @@ final class SnapshotSender {
             return Call.SnapshotPiece.gone(ask);
         }
         found.usedAt = nowNanos;
-        feeds(peer, nowNanos);
+        markServed(peer, nowNanos);
         SnapshotReader reader = found.reader;
         Payload piece;
         try {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each follower is asked once per snapshot. A follower that does not answer in time is skipped for a minute, in all
  * groups.
  */
-@ConfinedTo("courier")
+@ConfinedTo("snapshot")
 final class SnapshotSourceSelector {
     private static final long REST_NANOS = 60_000_000_000L;
 
@@ -86,7 +86,7 @@ final class SnapshotSourceSelector {
     }
 
     /** Returns the key of the selected follower. */
-    long giver() {
+    long source() {
         return asked;
     }
 

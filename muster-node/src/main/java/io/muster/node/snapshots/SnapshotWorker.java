@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * stops answering, it asks the node that offered last, for the same snapshot first. It discards a partial download only
  * when no peer has the rest.
  */
-@ConfinedTo("courier")
+@ConfinedTo("snapshot")
 public final class SnapshotWorker implements Duty {
     /** Receives the worker's output, on the snapshot thread. */
     interface Outlets {
@@ -72,8 +72,8 @@ public final class SnapshotWorker implements Duty {
     private final SnapshotSourceSelector search;
     private final Pace pace;
     private final Outlets out;
-    private final WakeSignal bell = new WakeSignal();
-    private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, bell);
+    private final WakeSignal wakeSignal = new WakeSignal();
+    private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, wakeSignal);
     private final Mailbox<SnapshotTask.Arrived> pieces;
     private final ArrayDeque<SnapshotTask> open = new ArrayDeque<>();
     /** The last offer for each group that needs a snapshot; the first of them is being fetched. */
@@ -94,7 +94,7 @@ public final class SnapshotWorker implements Duty {
         this.search = new SnapshotSourceSelector(pace.patienceNanos() / 10);
         this.pace = pace;
         // Twice the window, because each chunk may have been requested twice.
-        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), bell);
+        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), wakeSignal);
         this.tokens = seed;
         this.out = out;
     }
@@ -105,8 +105,8 @@ public final class SnapshotWorker implements Duty {
         return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
     }
 
-    public WakeSignal bell() {
-        return bell;
+    public WakeSignal wakeSignal() {
+        return wakeSignal;
     }
 
     public Mailbox<SnapshotTask> tasks() {
@@ -294,7 +294,7 @@ public final class SnapshotWorker implements Duty {
             if (search.found() != null) {
                 leaveIfIdle(going, now);
             } else if (going.gone() || going.silence(now) >= pace.patienceNanos()) {
-                lookElsewhere(going, now);
+                switchSource(going, now);
             }
             return going != fetch || going.step(now, out);
         } catch (UncheckedIOException e) {
@@ -333,7 +333,7 @@ public final class SnapshotWorker implements Duty {
         }
         SnapshotMark found = search.found();
         if (found != null) {
-            fetch = new SnapshotFetch(store, pace, first.getKey(), found, ++tokens, search.giver());
+            fetch = new SnapshotFetch(store, pace, first.getKey(), found, ++tokens, search.source());
         } else if (search.answerBy(now) - now > 0) {
             return false;
         } else if (!search.next(now, out)) {
@@ -357,7 +357,7 @@ public final class SnapshotWorker implements Duty {
     }
 
     /** Handles a source that lacks the snapshot or does not answer. */
-    private void lookElsewhere(SnapshotFetch going, long now) {
+    private void switchSource(SnapshotFetch going, long now) {
         Offer offer = Objects.requireNonNull(offers.get(going.group()));
         if (offer.peer != going.peer()) {
             going.askFrom(offer.peer, now);
@@ -397,11 +397,11 @@ public final class SnapshotWorker implements Duty {
         } else if (search.underway()) {
             wait = search.answerBy(nowNanos) - nowNanos;
         }
-        bell.sleep();
+        wakeSignal.sleep();
         if (wait > 0 && tasks.isEmpty() && pieces.isEmpty()) {
-            bell.park(wait);
+            wakeSignal.park(wait);
         }
-        bell.awake();
+        wakeSignal.awake();
     }
 
     /** Closes all files. A partial download is kept for the next start. */

@@ -40,7 +40,7 @@ public final class Applier implements Duty {
     /** The longest idle wait. Writes of other appliers' groups can make a snapshot due without waking this thread. */
     private static final long WAIT_NANOS = 5_000_000_000L;
     /** The polling interval while waiting for the snapshot thread, which does not signal completion. */
-    private static final long COURIER_NANOS = 1_000_000_000L;
+    private static final long SNAPSHOT_POLL_NANOS = 1_000_000_000L;
 
     /** The polling interval while a caller waits for a snapshot. */
     private static final long REQUEST_NANOS = 2_000_000L;
@@ -49,8 +49,8 @@ public final class Applier implements Duty {
     private final NodeMetrics metrics;
     private final @Nullable ClassLoader classLoader;
     private final ContainerContext context;
-    private final WakeSignal bell = new WakeSignal();
-    private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
+    private final WakeSignal wakeSignal = new WakeSignal();
+    private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, wakeSignal);
     private final SnapshotStore store;
     private final SnapshotScheduler snapshots;
     private final DivergenceChecks checks;
@@ -82,8 +82,8 @@ public final class Applier implements Duty {
         this.context = context;
     }
 
-    public WakeSignal bell() {
-        return bell;
+    public WakeSignal wakeSignal() {
+        return wakeSignal;
     }
 
     Mailbox<ApplyTask> tasks() {
@@ -174,7 +174,7 @@ public final class Applier implements Duty {
             throw new UncheckedIOException(e);
         }
         if (!mark.equals(wanted)) {
-            state.leaps(mark);
+            state.skipTo(mark);
         }
     }
 
@@ -250,7 +250,7 @@ public final class Applier implements Duty {
     @Override
     public void idle(long nowNanos) {
         long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
-        long usual = snapshotWaits ? COURIER_NANOS : Math.min(longest, snapshots.intervalNanos());
-        bell.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
+        long usual = snapshotWaits ? SNAPSHOT_POLL_NANOS : Math.min(longest, snapshots.intervalNanos());
+        wakeSignal.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
     }
 }

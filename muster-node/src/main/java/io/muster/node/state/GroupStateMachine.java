@@ -58,14 +58,14 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     // The last applied entry and configuration, which identify a snapshot; applier only.
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
-    private long leapt;
+    private long skippedTo;
     private byte[] initial = {};
     // The state had reached this index before it was emptied, and a read may have been promised as much.
     private long readableFrom;
     private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
     // Why the state is unusable after a failed apply or restore; null otherwise.
-    private @Nullable String spoilt;
+    private @Nullable String unusableReason;
     private volatile long applied;
     private volatile long term;
     private volatile long duplicates;
@@ -91,19 +91,19 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Records that a newer snapshot than requested was restored, so that tasks up to its index are skipped. */
-    void leaps(SnapshotMark to) {
-        leapt = to.last().index();
+    void skipTo(SnapshotMark to) {
+        skippedTo = to.last().index();
     }
 
     /** Returns whether a snapshot that was restored ahead of the replica covers an index. Applier only. */
     boolean covers(long index) {
-        return index <= leapt;
+        return index <= skippedTo;
     }
 
     /** Returns how many of the entries a snapshot that was restored ahead of the replica covers. Applier only. */
     int covered(List<Entry> entries) {
         long first = entries.getFirst().index();
-        return (int) Math.min(entries.size(), Math.max(0, leapt + 1 - first));
+        return (int) Math.min(entries.size(), Math.max(0, skippedTo + 1 - first));
     }
 
     /** Returns the handler. Other threads than the applier may call only its thread-safe methods. */
@@ -146,7 +146,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 endBatch(entries.get(from), entries.get(to - 1));
                 publish();
             } catch (RuntimeException | Error e) {
-                spoilt = e.toString();
+                unusableReason = e.toString();
                 throw e;
             } finally {
                 lock.unlockWrite();
@@ -283,7 +283,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             }
             publish();
         } catch (IOException | RuntimeException | Error e) {
-            spoilt = e.toString();
+            unusableReason = e.toString();
             throw e;
         } finally {
             lock.unlockWrite();
@@ -318,7 +318,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             state = new ReplicatedState(group, handler);
             last = EntryId.ZERO;
             members = Payload.EMPTY;
-            leapt = 0;
+            skippedTo = 0;
             if (detector != null) {
                 detector.onRestored(0);
             }
@@ -368,8 +368,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
         LockedSection section = LockedSection.enter();
         try {
-            if (spoilt != null) {
-                throw new ApplyHaltedException(applied + 1, spoilt, null);
+            if (unusableReason != null) {
+                throw new ApplyHaltedException(applied + 1, unusableReason, null);
             }
             if (applied < readableFrom) {
                 throw notHere(group);
@@ -481,7 +481,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             Objects.requireNonNull(detector).onRestored(state.logMillis());
             publish();
         } catch (IOException | RuntimeException | Error e) {
-            spoilt = e.toString();
+            unusableReason = e.toString();
             throw e;
         } finally {
             lock.unlockWrite();

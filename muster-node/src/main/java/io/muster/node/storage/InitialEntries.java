@@ -66,20 +66,20 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     void write(@Nullable InitialVoters initialVoters, boolean arrives) {
         InitialVoters known = arrives ? null : present();
         InitialVoters voters = known == null ? initialVoters : known;
-        List<Write> unit = new ArrayList<>();
+        List<Write> batch = new ArrayList<>();
         Set<Integer> here = log.groups();
         for (int group : groups) {
             if (here.contains(group)) {
                 continue;
             }
             if (voters == null) {
-                unit.add(new Write.SaveHardState(group, 1, HardState.INITIAL));
+                batch.add(new Write.SaveHardState(group, 1, HardState.INITIAL));
             } else {
-                unit.add(new Write.Append(group, 1, List.of(voters.first())));
-                unit.add(new Write.SaveHardState(group, 2, new HardState(1, 0, 1)));
+                batch.add(new Write.Append(group, 1, List.of(voters.first())));
+                batch.add(new Write.SaveHardState(group, 2, new HardState(1, 0, 1)));
             }
         }
-        log.write(unit);
+        log.write(batch);
         log.force();
     }
 

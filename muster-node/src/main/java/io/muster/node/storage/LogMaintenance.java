@@ -25,7 +25,7 @@ public final class LogMaintenance implements Duty {
 
     private final LogStore log;
     private final Runnable checkFiles;
-    private final WakeSignal bell = new WakeSignal();
+    private final WakeSignal wakeSignal = new WakeSignal();
     private final NodeHealth health;
     private final DiskSpaceMonitor diskMonitor;
 
@@ -36,8 +36,8 @@ public final class LogMaintenance implements Duty {
         this.diskMonitor = diskMonitor;
     }
 
-    public WakeSignal bell() {
-        return bell;
+    public WakeSignal wakeSignal() {
+        return wakeSignal;
     }
 
     @Override
@@ -78,6 +78,6 @@ public final class LogMaintenance implements Duty {
 
     @Override
     public void idle(long nowNanos) {
-        bell.park(PERIOD_NANOS);
+        wakeSignal.park(PERIOD_NANOS);
     }
 }

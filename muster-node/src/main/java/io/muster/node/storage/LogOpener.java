@@ -44,23 +44,23 @@ record LogOpener(
      * @throws DeploymentRejectedException if they belong to another node or do not match each other
      */
     LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
-        LogStore brought = brought(owner);
-        if (brought == null) {
+        LogStore custom = custom(owner);
+        if (custom == null) {
             IdentityFile identity = identity(owner, known);
-            demandSegments(identity.identity(), metadata);
+            requireSegments(identity.identity(), metadata);
             return segments(identity);
         }
         try {
-            demandTogether(brought, known, groups, metadata);
+            requireMatchingLog(custom, known, groups, metadata);
             identity(owner, known);
-            return brought;
+            return custom;
         } catch (RuntimeException e) {
-            brought.close();
+            custom.close();
             throw e;
         }
     }
 
-    private @Nullable LogStore brought(LogOwner owner) {
+    private @Nullable LogStore custom(LogOwner owner) {
         try {
             return storage.log(owner, directory).orElse(null);
         } catch (LogFailedException e) {
@@ -74,7 +74,7 @@ record LogOpener(
         return metadata.starts() > 0 && !metadata.quarantined() && !wrote && !SegmentedLog.existsIn(device);
     }
 
-    private void demandSegments(LogIdentity identity, NodeMetadata metadata) {
+    private void requireSegments(LogIdentity identity, NodeMetadata metadata) {
         if (lacksLog(device, identity, metadata)) {
             throw NodeStorage.rejected("muster.data.dir: " + directory + " belongs to a node that has run with a log"
                     + " from a custom storage, but none is configured now. Start it with that storage again, or with an"
@@ -83,10 +83,10 @@ record LogOpener(
     }
 
     /** Checks that a custom log matches the directory, because such a log does not verify the identity file itself. */
-    private void demandTogether(LogStore brought, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
+    private void requireMatchingLog(LogStore custom, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         boolean empty = true;
         for (int group : groups) {
-            Restored found = brought.restored(group);
+            Restored found = custom.restored(group);
             empty &= found.terms().lastIndex() == 0 && found.hardState().equals(HardState.INITIAL);
         }
         String where = "muster.data.dir: " + directory;

@@ -13,10 +13,10 @@ public abstract sealed class LogTask extends Mailbox.Item {
     private LogTask() {}
 
     /** The write batch of one loop iteration, for any number of groups. */
-    public static final class Unit extends LogTask {
+    public static final class Batch extends LogTask {
         final List<Write> writes;
 
-        public Unit(List<Write> writes) {
+        public Batch(List<Write> writes) {
             this.writes = writes;
         }
     }

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 @ConfinedTo("log")
 public final class LogWriter implements Duty {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long UNIT_BYTES = 1 << 20;
+    private static final long BATCH_BYTES = 1 << 20;
     private static final long QUIET_NANOS = 1_000_000_000L;
     private static final long WAIT_NANOS = 60_000_000_000L;
     private static final int TASKS = 1 << 20;
@@ -39,12 +39,12 @@ public final class LogWriter implements Duty {
     private final LogStore log;
     private final Mailbox<LoopEvent> loop;
     private final Runnable onSegment;
-    private final Consumer<LogSpace> onRoom;
+    private final Consumer<LogSpace> onSpaceChange;
     private final Consumer<Runnable> timer;
-    private final WakeSignal bell = new WakeSignal();
-    private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, bell);
+    private final WakeSignal wakeSignal = new WakeSignal();
+    private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, wakeSignal);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
-    private final List<Write> unit = new ArrayList<>();
+    private final List<Write> batch = new ArrayList<>();
     // The highest sequence of each group in the batch. Most batches have one group, so a sorted map is cheap.
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
@@ -58,10 +58,10 @@ public final class LogWriter implements Duty {
      * Takes ownership of a log.
      *
      * @param onSegment called when the next segment should be prepared
-     * @param onRoom called when the log's free space changes
+     * @param onSpaceChange called when the log's free space changes
      */
-    public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onRoom) {
-        this(log, loop, onSegment, onRoom, Runnable::run);
+    public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onSpaceChange) {
+        this(log, loop, onSegment, onSpaceChange, Runnable::run);
     }
 
     /** Takes over a log, and runs each fsync of a batch through a timer. */
@@ -69,18 +69,18 @@ public final class LogWriter implements Duty {
             LogStore log,
             Mailbox<LoopEvent> loop,
             Runnable onSegment,
-            Consumer<LogSpace> onRoom,
+            Consumer<LogSpace> onSpaceChange,
             Consumer<Runnable> timer) {
         this.timer = timer;
         this.log = log;
         this.loop = loop;
         this.onSegment = onSegment;
-        this.onRoom = onRoom;
+        this.onSpaceChange = onSpaceChange;
         this.segments = log.stats().segments();
     }
 
-    public WakeSignal bell() {
-        return bell;
+    public WakeSignal wakeSignal() {
+        return wakeSignal;
     }
 
     public Mailbox<LogTask> tasks() {
@@ -124,7 +124,7 @@ public final class LogWriter implements Duty {
 
     /** Processes one write batch or one other task. */
     private void next(long nowNanos) {
-        if (unit.isEmpty()) {
+        if (batch.isEmpty()) {
             // A batch that waits for disk space would have to go first.
             LogTask first = open.peekFirst();
             if (first instanceof LogTask.Fetch fetch) {
@@ -152,15 +152,15 @@ public final class LogWriter implements Duty {
             }
         }
         long bytes = 0;
-        while (!full() && bytes < UNIT_BYTES && open.peekFirst() instanceof LogTask.Unit next) {
+        while (!full() && bytes < BATCH_BYTES && open.peekFirst() instanceof LogTask.Batch next) {
             open.removeFirst();
             bytes += gather(next.writes);
         }
-        if (!written(() -> log.write(unit), nowNanos)) {
+        if (!written(() -> log.write(batch), nowNanos)) {
             return;
         }
         force(nowNanos);
-        unit.clear();
+        batch.clear();
         for (Map.Entry<Integer, Long> durable : sequences.entrySet()) {
             loop.offer(new LoopEvent.Persisted(durable.getKey(), durable.getValue()));
         }
@@ -203,7 +203,7 @@ public final class LogWriter implements Duty {
     private void has(LogSpace now) {
         if (room != now) {
             room = now;
-            onRoom.accept(now);
+            onSpaceChange.accept(now);
         }
     }
 
@@ -215,7 +215,7 @@ public final class LogWriter implements Duty {
         long bytes = 0;
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
-            unit.add(write);
+            batch.add(write);
             sequences.merge(write.group(), write.sequence(), Math::max);
             if (write instanceof Write.Append append) {
                 bytes += Entry.bytes(append.entries());
@@ -233,7 +233,7 @@ public final class LogWriter implements Duty {
 
     @Override
     public void idle(long nowNanos) {
-        bell.park(tasks, unproven || full() ? QUIET_NANOS : WAIT_NANOS);
+        wakeSignal.park(tasks, unproven || full() ? QUIET_NANOS : WAIT_NANOS);
     }
 
     /** Closes the log, which records a clean stop so that the next start can trust the last batch. */

@@ -167,7 +167,7 @@ public record NodeStorage(
 
     /** The cluster that a new node bootstraps or joins. The initial voters are null if it joins. */
     public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
-        public static Origin founding(InitialVoters initialVoters, String clusterName) {
+        public static Origin bootstrapping(InitialVoters initialVoters, String clusterName) {
             return new Origin(initialVoters, initialVoters.clusterId(clusterName));
         }
 
@@ -200,7 +200,7 @@ public record NodeStorage(
     /**
      * Checks all stored groups except retired ones, even those that start later: repair is possible only at startup.
      */
-    private void demandWhole(Collection<Integer> groups, List<String> retired) {
+    private void requireIntact(Collection<Integer> groups, List<String> retired) {
         TreeSet<Integer> all = new TreeSet<>(groups);
         all.addAll(log.groups());
         all.addAll(snapshots.groups());
@@ -234,7 +234,7 @@ public record NodeStorage(
         String id = directory.choice.config().node().id();
         ClusterId computed = origin.cluster();
         Optional<LogIdentity> known = IdentityFile.peek(device);
-        known.ifPresent(NodeStorage::demandComplete);
+        known.ifPresent(NodeStorage::requireComplete);
         UUID cluster = known.map(found -> found.owner().clusterId())
                 .orElseGet(() -> new UUID(computed.high(), computed.low()));
         LogOwner owner = new LogOwner(cluster, id, NodeKey.of(id));
@@ -242,8 +242,8 @@ public record NodeStorage(
                 environment.log(directory.choice.open(owner, known.isPresent(), groups, directory.metadata.metadata()));
         SnapshotStore snapshots = null;
         try {
-            Optional<SnapshotStore> brought = directory.choice.storage().snapshots(owner, directory.choice.directory());
-            snapshots = compress(brought.orElseGet(() -> snapshotFiles(owner, device)), directory.choice.config());
+            Optional<SnapshotStore> custom = directory.choice.storage().snapshots(owner, directory.choice.directory());
+            snapshots = compress(custom.orElseGet(() -> snapshotFiles(owner, device)), directory.choice.config());
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
             // Considers all groups, because a newly added one has no entries.
             boolean empty = isEmpty(log);
@@ -259,8 +259,7 @@ public record NodeStorage(
                         + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
             }
             boolean witness = directory.choice.config().membership().witness();
-            // New metadata beside an existing log does not show the role: it was lost, or the first start was
-            // interrupted.
+            // Blank metadata (lost, or from an interrupted first start) does not show the role.
             if (!empty && metadata.starts() > 0) {
                 requireRole(metadata, witness);
             }
@@ -279,8 +278,8 @@ public record NodeStorage(
                     snapshots,
                     known.orElse(null),
                     directory.supervise());
-            opened.demandWhole(groups, directory.choice.config().storage().retired());
-            brought.ifPresent(apart -> noteElsewhere(device));
+            opened.requireIntact(groups, directory.choice.config().storage().retired());
+            custom.ifPresent(apart -> noteElsewhere(device));
             return opened;
         } catch (RuntimeException e) {
             if (snapshots != null) {
@@ -299,8 +298,8 @@ public record NodeStorage(
     /** Reconciles the stored metadata with the log, either of which may have been lost. */
     private static NodeMetadata judged(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);
-        boolean founded = !found.joins() && !found.met().isEmpty();
-        if (empty && (founded || !first.snapshots().groups().isEmpty())) {
+        boolean bootstrapped = !found.joins() && !found.met().isEmpty();
+        if (empty && (bootstrapped || !first.snapshots().groups().isEmpty())) {
             // The node's acknowledgements and votes were lost with the log.
             demandOthers(first.snapshots(), id, found);
             return found.afterDataLoss();
@@ -385,7 +384,7 @@ public record NodeStorage(
         }
     }
 
-    private static void demandComplete(LogIdentity known) {
+    private static void requireComplete(LogIdentity known) {
         LogIdentity.Successor successor = known.successor();
         if (successor != null && !successor.complete()) {
             throw rejected("muster.data.dir: a new cluster was to be made of the data of '"

@@ -83,11 +83,11 @@ public final class OfflineDataDirectory implements DataDirectory {
     public void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each) {
         locked(() -> DirectoryLock.takeToRead(directory), () -> {
             LogDevice device = untouched();
-            try (LogStore brought = brought(device)) {
-                if (brought == null) {
+            try (LogStore custom = custom(device)) {
+                if (custom == null) {
                     LogCheck.dumpPayloads(device, (record, payload) -> each.accept(shown(record), payload));
                 } else {
-                    new CustomLogCheck(brought, storage).dump(entry -> each.accept(entry, ByteBuffer.allocate(0)));
+                    new CustomLogCheck(custom, storage).dump(entry -> each.accept(entry, ByteBuffer.allocate(0)));
                 }
             } catch (LogFailedException | LogDamagedException | UncheckedIOException e) {
                 throw failed(StorageException.Reason.FAILED, String.valueOf(e.getMessage()), e);
@@ -199,7 +199,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /** Opens the custom log. Returns null if the log is built in or the directory has no identity. */
-    private @Nullable LogStore brought(LogDevice device) {
+    private @Nullable LogStore custom(LogDevice device) {
         LogIdentity known = IdentityFile.peek(device).orElse(null);
         LogStore log =
                 known == null ? null : storage.log(known.owner(), directory).orElse(null);
@@ -229,9 +229,9 @@ public final class OfflineDataDirectory implements DataDirectory {
         List<Finding> findings = new ArrayList<>();
         log.run().forEach(found -> findings.add(shown(found)));
         Map<Integer, Long> bases = log.bases();
-        try (LogStore brought = log.cluster().isPresent() ? brought(device) : null) {
-            if (brought != null) {
-                bases.putAll(new CustomLogCheck(brought, storage).check(findings));
+        try (LogStore custom = log.cluster().isPresent() ? custom(device) : null) {
+            if (custom != null) {
+                bases.putAll(new CustomLogCheck(custom, storage).check(findings));
             }
             if (device.exists(NodeMetadataFile.NAME)
                     && NodeMetadataFile.peek(device).isEmpty()) {

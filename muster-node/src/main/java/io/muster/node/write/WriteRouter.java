@@ -65,8 +65,8 @@ public final class WriteRouter {
     private @Nullable WriteCall opening;
     private long openingSentAt;
     // The last storage failure that a leader reported, and the order of the newest call at that time.
-    private @Nullable StorageException diskSaid;
-    private long diskSaidTo;
+    private @Nullable StorageException storageFailure;
+    private long storageFailureOrder;
 
     /**
      * Creates the router of one group.
@@ -229,15 +229,15 @@ public final class WriteRouter {
         call.underway = false;
         call.refusal = refusal;
         if (refusal instanceof StorageException said) {
-            diskSaid = said;
-            diskSaidTo = orders;
+            storageFailure = said;
+            storageFailureOrder = orders;
         }
         if (call.settled()) {
             return;
         }
         if (CommandCompatibility.says(refusal)
                 || refusal instanceof CommandRejectedException
-                || (refusal instanceof OverloadedException && hastes(call))) {
+                || (refusal instanceof OverloadedException && failsFast(call))) {
             fail(call, outcomeNow(call), now);
         } else {
             long pause = Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS << Math.min(3, call.refusals++));
@@ -248,7 +248,7 @@ public final class WriteRouter {
     /**
      * Returns whether to fail at once when the leader is overloaded. Never true if an earlier attempt may still commit.
      */
-    private boolean hastes(WriteCall call) {
+    private boolean failsFast(WriteCall call) {
         return !node.config().limits().waits() && call.kind == EntryKind.COMMAND && !call.ambiguous;
     }
 
@@ -385,10 +385,10 @@ public final class WriteRouter {
         boolean leaderless = call.refusal == null
                 || call.refusal instanceof NoQuorumException
                 || call.refusal instanceof NotLeaderException;
-        if (leaderless && diskSaid != null && call.order <= diskSaidTo) {
+        if (leaderless && storageFailure != null && call.order <= storageFailureOrder) {
             // Full disks make the leadership rotate, so the missing leader is only a symptom.
             call.refusal = RefusalMapper.again(
-                    diskSaid, "no leader was reached in the end, and before that: ", call.id, election);
+                    storageFailure, "no leader was reached in the end, and before that: ", call.id, election);
         } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
             // Nodes that cannot store a vote elect no leader that could report the full disk.
             call.refusal = RefusalMapper.again(own, "no leader was reached, and on this node: ", call.id, election);

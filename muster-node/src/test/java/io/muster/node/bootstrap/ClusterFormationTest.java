@@ -42,7 +42,7 @@ class ClusterFormationTest extends WithCluster {
                 List.of("n1", "n2", "n3"),
                 first.status().members().stream().map(io.muster.Member::id).toList());
 
-        // from now on the voters stand in the log: alone after a restart means without a quorum
+        // The voters are now in the log, so a node that restarts alone has no quorum.
         for (int i = 0; i < 3; i++) {
             cluster.stop(i);
         }
@@ -53,7 +53,7 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void anEmptyAnswerOfTheNameServerNeverElects() {
+    void emptyDnsAnswerNeverElectsALeader() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.discovery.dns", "nobody.invalid")
                 .with("muster.bootstrap.expect", "3");
@@ -65,14 +65,14 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void discoveryWithoutANumberOfFoundersSaysWhatIsMissing() {
+    void discoveryWithoutBootstrapExpectReportsWhatIsMissing() {
         cluster = Cluster.of(directory, 1).with("muster.discovery.file", "/nowhere/peers");
         Cluster.Member node = cluster.start(0);
         Await.until("it says so", () -> node.reason().contains("MUSTER-1506 no node"));
     }
 
     @Test
-    void anEmptyAnswerAfterARestartChangesNoQuorum() {
+    void emptyDiscoveryResultAfterARestartDoesNotChangeTheQuorum() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
         cluster.converge();

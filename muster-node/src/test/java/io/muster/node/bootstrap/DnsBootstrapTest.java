@@ -61,7 +61,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void oneNameFormsAClusterAndLeadsToAMemberAtItsNextAddress() {
+    void dnsNameFormsAClusterAndFindsAMemberThatHasMoved() {
         start();
         Await.until("the name server was asked", () -> asked.get() >= 3);
         assertEquals(0, cluster.get(0).leadingTerm());
@@ -99,9 +99,8 @@ class DnsBootstrapTest extends WithCluster {
         cluster.converge();
     }
 
-    /** As many as are expected form a cluster once; whoever comes later joins it. */
     @Test
-    void aNodeThatIsNoFounderJoinsTheClusterThatIsThere() {
+    void laterNodeJoinsTheExistingCluster() {
         cluster = Cluster.of(directory, 4).byName(this::resolve).with("muster.bootstrap.expect", "3");
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         cluster.startFirst(3);
@@ -112,13 +111,13 @@ class DnsBootstrapTest extends WithCluster {
         assertEquals(List.of("one"), fourth.read());
     }
 
-    /** Each would take those whom it has heard first, and two sets of them make two clusters. */
+    /** Otherwise each node would pick the peers that answered first, and two clusters could form. */
     @Test
     void moreNodesThanExpectedFoundNone() {
         cluster = Cluster.of(directory, 4)
                 .byName(this::resolve)
                 .with("muster.bootstrap.expect", "3")
-                // the fourth one starts before it counts as gone
+                // Gives the fourth node time to start before its address counts as stale.
                 .with("muster.election-timeout", "4s");
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4");
         cluster.startFirst(3);
@@ -135,9 +134,9 @@ class DnsBootstrapTest extends WithCluster {
         cluster.converge();
     }
 
-    /** Two who are not listed yet would each count themselves, and make a majority with another one of the rest. */
+    /** Otherwise two unlisted nodes could each count themselves and form separate clusters. */
     @Test
-    void whoIsNotListedYetFoundsNothing() {
+    void nodeThatDnsDoesNotListDoesNotBootstrap() {
         cluster = Cluster.of(directory, 2).byName(this::resolve).with("muster.bootstrap.expect", "1");
         Cluster.Member first = cluster.start(0);
         records = List.of("127.0.0.2");
@@ -153,9 +152,9 @@ class DnsBootstrapTest extends WithCluster {
                         && member.reason().contains("waiting for an answer from [127.0.0.4:"));
     }
 
-    /** Left over in a list, or in a name server. */
+    /** Peer lists and DNS may still contain the addresses of former nodes. */
     @Test
-    void anAddressWithNobodyBehindItHoldsNobodyUpForLong() {
+    void staleAddressDelaysBootstrapOnlyBriefly() {
         cluster = Cluster.of(directory, 3).byName(this::resolve);
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.77");
         cluster.startFirst(3);
@@ -164,7 +163,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void aLearnerFoundsNothingAndDoesNotCount() {
+    void learnerDoesNotCountAsAnInitialVoter() {
         cluster = Cluster.of(directory, 4).byName(this::resolve).with("muster.bootstrap.expect", "3");
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4");
         Cluster.Member learner = cluster.with("muster.role", "learner").start(3);
@@ -183,7 +182,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void whoIsRefusedIsToldWhy() {
+    void rejectedNodeReportsTheReason() {
         cluster = Cluster.of(directory, 2).byName(this::resolve);
         records = List.of("127.0.0.1", "127.0.0.2");
         Cluster.Member first = cluster.start(0);
@@ -196,7 +195,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void aNameServerThatFailsTakesNoAddressAway() {
+    void dnsFailureKeepsTheKnownAddresses() {
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         start();
         cluster.leader().write("one");
@@ -207,7 +206,7 @@ class DnsBootstrapTest extends WithCluster {
         Cluster.Member leader = cluster.leader();
         int other = cluster.indexOf(cluster.others(leader).get(0));
         cluster.stop(other);
-        // to the others the name is gone; they still know where the members are
+        // DNS still fails for the running nodes, which keep the known addresses.
         cluster.resolver = name -> addresses(List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"));
         cluster.start(other);
         leader.write("two");

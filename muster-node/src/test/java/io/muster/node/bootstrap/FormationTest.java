@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever starts first, and whomever he knows: there is one cluster, and everybody in it knows the others. */
+/** Any start order and any peer list give one cluster in which all members know each other. */
 @Tag("deep")
 class FormationTest extends WithCluster {
     private static final int ORDERS = 20;
@@ -33,7 +33,7 @@ class FormationTest extends WithCluster {
                 cluster.start(place);
             }
             if (random.nextBoolean()) {
-                // perhaps while they found it, perhaps just after that
+                // Restarts one node during or just after the bootstrap.
                 int again = random.nextInt(3);
                 cluster.stop(again);
                 cluster.start(again);

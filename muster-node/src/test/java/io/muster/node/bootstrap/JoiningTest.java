@@ -49,14 +49,14 @@ class JoiningTest extends WithCluster {
         Cluster.Member again = cluster.start(3);
         Await.until("it is ready after a restart", () -> again.status().ready());
         assertEquals(3, again.write("again"));
-        // it counts: with two of the founders gone it makes a majority of none, with one gone of three
+        // With one initial voter stopped, the majority of three needs the new node's vote.
         cluster.stop(cluster.indexOf(cluster.leader()));
         assertEquals(4, cluster.running().get(0).write("three of four"));
     }
 
-    /** As in Kubernetes, where all pods have one configuration: the book tells to set it once the cluster exists. */
+    /** In Kubernetes all pods share one configuration, and the manual advises this setting once the cluster exists. */
     @Test
-    void allMayHaveTheLineByWhichOthersJoin() {
+    void existingMembersCanRestartWithTheJoinSetting() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         cluster.startFirst(3);
         cluster.leader().write("before");
@@ -85,7 +85,7 @@ class JoiningTest extends WithCluster {
         assertEquals(List.of("before", "after"), cluster.get(0).read());
     }
 
-    /** The log names the addresses of before, and the configuration those of now. */
+    /** The log has the old addresses, and the configuration has the new ones. */
     @Test
     void allAddressesMayChangeBetweenTwoStarts() {
         startThree(3);
@@ -99,9 +99,9 @@ class JoiningTest extends WithCluster {
         cluster.converge();
     }
 
-    /** Seed 21317: a server must hear a leader that its own log does not know yet (thesis, section 4.1). */
+    /** A node must accept a leader that its own log does not list yet (Raft thesis, section 4.1). */
     @Test
-    void whoeverWasAwayWhileANodeJoinedFollowsItWhenItLeads() {
+    void returningNodeFollowsALeaderThatJoinedInItsAbsence() {
         startThree(4);
         int away = cluster.indexOf(cluster.others(cluster.leader()).get(0));
         cluster.stop(away);
@@ -117,7 +117,7 @@ class JoiningTest extends WithCluster {
     }
 
     @Test
-    void aDeadVoterGoesOnlyWhenAnotherOneHasTakenItsPlace() {
+    void deadVoterIsRemovedOnlyAfterAReplacementHasJoined() {
         cluster = Cluster.of(directory, 4).initialVoters(3).with("muster.autopilot.dead-after", "1s");
         cluster.startFirst(3);
         Cluster.Member leader = cluster.leader();
@@ -132,9 +132,9 @@ class JoiningTest extends WithCluster {
         cluster.converge();
     }
 
-    /** L8, B60: the log begins behind a snapshot, and nobody writes. */
+    /** The join must complete without any further write. */
     @Test
-    void aNodeJoinsAClusterWhoseLogBeginsBehindASnapshot() {
+    void nodeJoinsAClusterWithACompactedLog() {
         cluster = Cluster.of(directory, 4)
                 .initialVoters(3)
                 .with("muster.snapshot.entries", "40")
@@ -166,7 +166,7 @@ class JoiningTest extends WithCluster {
     }
 
     @Test
-    void aNodeThatWasAddedIsFoundAndOneIsPutInThePlaceOfAnother() {
+    void operatorAddsOneNodeAndReplacesAnother() {
         startThree(5);
         Cluster.Member leader = cluster.leader();
         Administration administration = cluster.others(leader).get(0).node().administration();

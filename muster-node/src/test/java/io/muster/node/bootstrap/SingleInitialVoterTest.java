@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that has founded its cluster alone knows of nobody whom it could ask. */
+/** Data loss on a node that bootstrapped its cluster alone, and so has no configured peers to ask. */
 class SingleInitialVoterTest extends WithCluster {
     private void grow() {
         cluster = Cluster.of(directory, 3).initialVoters(1);
@@ -34,14 +34,14 @@ class SingleInitialVoterTest extends WithCluster {
     }
 
     @Test
-    void withAnEmptyDirectoryItDoesNotGoOnBesideTheOthers() {
+    void wipedInitialVoterDoesNotKeepRunningAsASecondCluster() {
         grow();
         cluster.kill(0);
         Directories.wipe(cluster.data(0));
         isFoundOut(cluster.start(0));
         cluster.kill(0);
 
-        // as it was told
+        // Applies the remedy from the error message.
         Directories.wipe(cluster.data(0));
         cluster.with("muster.bootstrap.join", "true").with("muster.peers", cluster.address(1));
         Cluster.Member again = cluster.start(0);
@@ -54,7 +54,7 @@ class SingleInitialVoterTest extends WithCluster {
     }
 
     @Test
-    void withACopyFromItsTimeAloneItDoesNotGoOnBesideTheOthers() {
+    void oldCopyOfTheInitialVoterDoesNotKeepRunningAsASecondCluster() {
         cluster = Cluster.of(directory, 3).initialVoters(1);
         cluster.start(0).write("zero");
         cluster.stop(0);
@@ -66,9 +66,9 @@ class SingleInitialVoterTest extends WithCluster {
         isFoundOut(cluster.start(0));
     }
 
-    /** Others are gone, and so is what it knows of itself: its log is all there is. */
+    /** With no peers and no metadata, the node must recover from its log alone. */
     @Test
-    void withoutItsDiaryItLeadsOnIfItHasTheOnlyVote() throws IOException {
+    void singleVoterStillLeadsAfterLosingItsMetadata() throws IOException {
         grow();
         cluster.leader().node().administration().transfer(Cluster.GROUP, "n1", Cluster.TIMEOUT);
         cluster.get(0).node().administration().remove("n2", Cluster.TIMEOUT);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Outcomes, waiters and waiters that give up, at the same moment. */
+/** Races between settling a future, waiting for it and timing out. */
 @Tag("deep")
 class CallFutureRaceTest {
     private static final int ROUNDS = 10_000;
@@ -27,7 +27,7 @@ class CallFutureRaceTest {
         int seen;
         int seenToo;
 
-        /** What the future says within some time, {@link #GONE} if that passes. */
+        /** Returns the future's value, or {@link #GONE} on a timeout. */
         int get(long nanos) {
             try {
                 return future.get(nanos, TimeUnit.NANOSECONDS);
@@ -44,7 +44,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void oneOfTwoOutcomesCountsForEverybody() {
+    void allThreadsSeeTheSameOfTwoRacingOutcomes() {
         Race.over(Scene::new)
                 .with(scene -> scene.first = scene.future.settle(1))
                 .with(scene -> scene.second = scene.future.settle(2))
@@ -57,7 +57,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void aWaiterThatGivesUpLeavesTheOutcomeToOthers() {
+    void timedOutWaiterDoesNotLoseTheOutcome() {
         Race.over(Scene::new)
                 .with(scene -> scene.future.settle(1))
                 .with(scene -> scene.seen = scene.get(System.nanoTime() % 3_000))
@@ -69,7 +69,7 @@ class CallFutureRaceTest {
                 });
     }
 
-    /** The state of a future, with steps that look first and act then. */
+    /** A deliberately broken future that checks and then acts without compare-and-set. */
     private static final class Hasty {
         private final AtomicReference<@Nullable Object> state = new AtomicReference<>();
         boolean first;
@@ -94,7 +94,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void anOutcomeThatIsNotComparedIsNoticed() {
+    void harnessDetectsSettlingWithoutCompareAndSet() {
         Race.over(Hasty::new)
                 .with(hasty -> hasty.first = hasty.settle(1))
                 .with(hasty -> hasty.second = hasty.settle(2))
@@ -102,7 +102,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void aWaiterThatWipesTheOutcomeOutIsNoticed() {
+    void harnessDetectsAWaiterThatErasesTheOutcome() {
         Race.over(Hasty::new)
                 .with(hasty -> hasty.settle(1))
                 .with(Hasty::waitAndGiveUp)

@@ -90,7 +90,7 @@ class CallFutureTest {
     }
 
     @Test
-    void whoWaitsSeesAnEndThatTheCallerMade() throws Exception {
+    void waiterWakesWhenTheCallerCompletesOrCancelsTheFuture() throws Exception {
         List<Consumer<CallFuture<String>>> ends = List.of(
                 one -> one.cancel(true),
                 one -> one.complete("by hand"),

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Timeout;
 class CallLimiterTest {
     private static final CommandId ID = new CommandId(1, 1);
 
-    private static CallLimiter door(int queue, long bytes) {
-        return door(queue, bytes, true);
+    private static CallLimiter limiter(int queue, long bytes) {
+        return limiter(queue, bytes, true);
     }
 
-    private static CallLimiter door(int queue, long bytes, boolean waits) {
+    private static CallLimiter limiter(int queue, long bytes, boolean waits) {
         return new CallLimiter(
                 new MusterConfig.Limits(1 << 20, 2 << 20, bytes, queue, waits, 10, 10, Duration.ofSeconds(5)),
                 NodeEnvironment.REAL);
@@ -41,142 +41,142 @@ class CallLimiterTest {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
     }
 
-    /** A call that waits at the door; its answer is what {@code enter} returned. */
-    private static CompletableFuture<Optional<MusterException>> waiter(CallLimiter door, int size) {
+    /** Starts a caller that waits for capacity, and returns the result of its {@code enter}. */
+    private static CompletableFuture<Optional<MusterException>> waiter(CallLimiter limiter, int size) {
         CompletableFuture<Optional<MusterException>> answer = new CompletableFuture<>();
-        Thread.ofVirtual().start(() -> answer.complete(Optional.ofNullable(door.enter(size, ID, soon()))));
+        Thread.ofVirtual().start(() -> answer.complete(Optional.ofNullable(limiter.enter(size, ID, soon()))));
         return answer;
     }
 
     @Test
-    void numberAndBytesAreBoundedAndWhatIsRefusedIsDefiniteAndNamesTheLimit() {
-        CallLimiter door = door(2, 100);
-        assertNull(door.enter(60, ID));
-        OverloadedException bytes = assertInstanceOf(OverloadedException.class, door.enter(41, ID));
+    void exceedingTheCallOrByteLimitIsADefiniteFailureThatNamesTheLimit() {
+        CallLimiter limiter = limiter(2, 100);
+        assertNull(limiter.enter(60, ID));
+        OverloadedException bytes = assertInstanceOf(OverloadedException.class, limiter.enter(41, ID));
         assertEquals("muster.limits.inflight-bytes=100", bytes.limit());
         assertEquals(Outcome.DEFINITE, bytes.outcome());
         assertEquals(ID, bytes.commandId().orElseThrow());
-        assertNull(door.enter(40, ID));
-        OverloadedException number = assertInstanceOf(OverloadedException.class, door.enter(0, ID));
+        assertNull(limiter.enter(40, ID));
+        OverloadedException number = assertInstanceOf(OverloadedException.class, limiter.enter(0, ID));
         assertEquals("muster.limits.queue=2", number.limit());
-        assertEquals(2, door.refused());
-        door.leave(60);
-        door.leave(40);
-        assertEquals(0, door.calls());
-        assertEquals(0, door.bytes());
+        assertEquals(2, limiter.refused());
+        limiter.leave(60);
+        limiter.leave(40);
+        assertEquals(0, limiter.calls());
+        assertEquals(0, limiter.bytes());
     }
 
     @Test
-    void aCallThatIsLargerThanTheBoundComesInAlone() {
-        CallLimiter door = door(10, 100);
-        assertNull(door.enter(500, ID));
-        assertInstanceOf(OverloadedException.class, door.enter(1, ID));
-        door.leave(500);
-        assertNull(door.enter(1, ID));
+    void oversizedCallIsAdmittedOnlyAlone() {
+        CallLimiter limiter = limiter(10, 100);
+        assertNull(limiter.enter(500, ID));
+        assertInstanceOf(OverloadedException.class, limiter.enter(1, ID));
+        limiter.leave(500);
+        assertNull(limiter.enter(1, ID));
     }
 
     @Test
-    void whoWaitsComesInAsSoonAsSomebodyLeaves() {
-        CallLimiter door = door(1, 100);
-        assertNull(door.enter(10, ID));
-        CompletableFuture<Optional<MusterException>> waiter = waiter(door, 10);
-        Await.until("it waits", () -> door.waiting() == 1);
-        door.leave(10);
+    void waitingCallIsAdmittedWhenCapacityIsReleased() {
+        CallLimiter limiter = limiter(1, 100);
+        assertNull(limiter.enter(10, ID));
+        CompletableFuture<Optional<MusterException>> waiter = waiter(limiter, 10);
+        Await.until("it waits", () -> limiter.waiting() == 1);
+        limiter.leave(10);
         assertEquals(Optional.empty(), waiter.join());
-        assertEquals(1, door.calls());
-        assertEquals(0, door.refused());
+        assertEquals(1, limiter.calls());
+        assertEquals(0, limiter.refused());
     }
 
     @Test
-    void whereNobodyShallWaitWhoeverFindsItFullIsRefusedAtOnceAndToldWhenToComeAgain() {
-        CallLimiter door = door(1, 100, false);
-        assertNull(door.enter(10, ID, soon()));
-        OverloadedException refused = assertInstanceOf(OverloadedException.class, door.enter(10, ID, soon()));
+    void failFastModeRefusesAtOnceWithARetryDelay() {
+        CallLimiter limiter = limiter(1, 100, false);
+        assertNull(limiter.enter(10, ID, soon()));
+        OverloadedException refused = assertInstanceOf(OverloadedException.class, limiter.enter(10, ID, soon()));
         assertEquals(Duration.ofMillis(100), refused.retryAfter().orElseThrow());
-        assertEquals(1, door.refused());
-        assertEquals(0, door.waiting());
-        door.leave(10);
-        assertNull(door.enter(10, ID, soon()));
+        assertEquals(1, limiter.refused());
+        assertEquals(0, limiter.waiting());
+        limiter.leave(10);
+        assertNull(limiter.enter(10, ID, soon()));
     }
 
     @Test
     void theDeadlineEndsTheWait() {
-        CallLimiter door = door(1, 100);
-        assertNull(door.enter(10, ID));
-        assertInstanceOf(OverloadedException.class, door.enter(10, ID, System.nanoTime() + 1_000_000));
-        assertEquals(1, door.refused());
-        assertEquals(0, door.waiting());
+        CallLimiter limiter = limiter(1, 100);
+        assertNull(limiter.enter(10, ID));
+        assertInstanceOf(OverloadedException.class, limiter.enter(10, ID, System.nanoTime() + 1_000_000));
+        assertEquals(1, limiter.refused());
+        assertEquals(0, limiter.waiting());
     }
 
     @Test
     void anInterruptEndsTheWaitAndIsNotForgotten() throws InterruptedException {
-        CallLimiter door = door(1, 100);
-        assertNull(door.enter(10, ID));
+        CallLimiter limiter = limiter(1, 100);
+        assertNull(limiter.enter(10, ID));
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         Thread waiting = Thread.ofVirtual().start(() -> {
-            MusterException said = door.enter(10, ID, soon());
+            MusterException said = limiter.enter(10, ID, soon());
             interrupted.complete(said instanceof OverloadedException
                     && Thread.currentThread().isInterrupted());
         });
-        Await.until("it waits", () -> door.waiting() == 1);
+        Await.until("it waits", () -> limiter.waiting() == 1);
         waiting.interrupt();
         waiting.join();
         assertEquals(true, interrupted.join());
     }
 
     @Test
-    void noMoreMayWaitThanMayBeInside() {
-        CallLimiter door = door(2, 1000);
-        assertNull(door.enter(1, ID));
-        assertNull(door.enter(1, ID));
+    void callLimitAlsoBoundsTheWaitingCallers() {
+        CallLimiter limiter = limiter(2, 1000);
+        assertNull(limiter.enter(1, ID));
+        assertNull(limiter.enter(1, ID));
         List<CompletableFuture<Optional<MusterException>>> waiters = new ArrayList<>();
-        waiters.add(waiter(door, 1));
-        waiters.add(waiter(door, 1));
-        Await.until("two wait", () -> door.waiting() == 2);
-        assertInstanceOf(OverloadedException.class, door.enter(1, ID, soon()));
-        door.leave(1);
-        door.leave(1);
+        waiters.add(waiter(limiter, 1));
+        waiters.add(waiter(limiter, 1));
+        Await.until("two wait", () -> limiter.waiting() == 2);
+        assertInstanceOf(OverloadedException.class, limiter.enter(1, ID, soon()));
+        limiter.leave(1);
+        limiter.leave(1);
         waiters.forEach(waiter -> assertEquals(Optional.empty(), waiter.join()));
     }
 
     @Test
-    void shuttingTheDoorEndsEveryWaitWithItsReason() {
-        CallLimiter door = door(1, 100);
-        assertNull(door.enter(10, ID));
-        CompletableFuture<Optional<MusterException>> waiter = waiter(door, 10);
-        Await.until("it waits", () -> door.waiting() == 1);
-        door.shut(id -> new NotReadyException(Phase.STOPPING, "stops", id));
+    void shutdownFailsAllWaitingCallersWithItsReason() {
+        CallLimiter limiter = limiter(1, 100);
+        assertNull(limiter.enter(10, ID));
+        CompletableFuture<Optional<MusterException>> waiter = waiter(limiter, 10);
+        Await.until("it waits", () -> limiter.waiting() == 1);
+        limiter.shut(id -> new NotReadyException(Phase.STOPPING, "stops", id));
         NotReadyException said =
                 assertInstanceOf(NotReadyException.class, waiter.join().orElseThrow());
         assertEquals(ID, said.commandId().orElseThrow());
-        assertInstanceOf(NotReadyException.class, door.enter(0, null));
+        assertInstanceOf(NotReadyException.class, limiter.enter(0, null));
     }
 
     @Test
     @Tag("S22")
-    void countsReturnToZeroAndNobodyIsForgottenHoweverManyPushThroughASmallDoor() {
-        CallLimiter door = door(3, 25);
+    void contentionLosesNoWakeupAndLeaksNoCapacity() {
+        CallLimiter limiter = limiter(3, 25);
         List<CompletableFuture<?>> callers = new ArrayList<>();
-        // as many as may be inside or wait, so that nobody is refused: a wake-up that is lost shows as a hang
+        // Exactly as many callers as may run or wait, so that a lost wake-up shows as a hang.
         for (int i = 0; i < 6; i++) {
             int size = 5 * (i % 3) + 1;
             callers.add(CompletableFuture.runAsync(
                     () -> {
                         for (int round = 0; round < 2_000; round++) {
-                            MusterException refusal = door.enter(size, ID, soon());
+                            MusterException refusal = limiter.enter(size, ID, soon());
                             if (refusal instanceof OverloadedException) {
-                                round--; // more came than may wait: once more
+                                round--; // Too many callers were waiting, so this one retries.
                                 continue;
                             }
                             assertNull(refusal);
-                            door.leave(size);
+                            limiter.leave(size);
                         }
                     },
                     task -> Thread.ofVirtual().start(task)));
         }
         callers.forEach(CompletableFuture::join);
-        assertEquals(0, door.calls());
-        assertEquals(0, door.bytes());
-        assertEquals(0, door.waiting());
+        assertEquals(0, limiter.calls());
+        assertEquals(0, limiter.bytes());
+        assertEquals(0, limiter.waiting());
     }
 }

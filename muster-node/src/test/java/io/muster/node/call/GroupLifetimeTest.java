@@ -10,7 +10,7 @@ import io.muster.node.groups.GroupFactory;
 import io.muster.raft.EntryKind;
 import org.junit.jupiter.api.Test;
 
-/** Who answers a call that comes while its group ends. */
+/** Calls that arrive while their group is being deleted. */
 class GroupLifetimeTest {
     private final GroupLifetime lifetime = new GroupLifetime("tenant");
 
@@ -22,7 +22,7 @@ class GroupLifetimeTest {
     }
 
     @Test
-    void aCallThatTheLoopWillNeverSeeIsAnsweredAtOnce() {
+    void queuedCallFailsAtOnceWhenItsGroupIsDeleted() {
         WriteCall call = call();
         lifetime.answer(call);
         assertFalse(call.settled());
@@ -31,7 +31,7 @@ class GroupLifetimeTest {
         assertTrue(call.settled());
     }
 
-    /** It may be in a log: to say that nothing has happened would be wrong. */
+    /** The call may be in a log, so a definite failure would be wrong. */
     @Test
     void aCallThatTheLoopHasTakenIsLeftToIt() {
         WriteCall call = call();
@@ -41,13 +41,13 @@ class GroupLifetimeTest {
         assertFalse(call.settled());
     }
 
-    /** A thousand of them that keep 64 MiB each would fill any heap. */
+    /** A thousand groups with 64 MiB each would exhaust the heap. */
     @Test
     void groupsShareTheMemoryForTheNewestEntries() {
-        long room = 400L << 20;
-        assertEquals(64L << 20, GroupFactory.share(64 << 20, room, 1));
-        assertEquals(40L << 20, GroupFactory.share(64 << 20, room, 10));
-        assertEquals(room / 1000, GroupFactory.share(64 << 20, room, 1000));
+        long budget = 400L << 20;
+        assertEquals(64L << 20, GroupFactory.share(64 << 20, budget, 1));
+        assertEquals(40L << 20, GroupFactory.share(64 << 20, budget, 10));
+        assertEquals(budget / 1000, GroupFactory.share(64 << 20, budget, 1000));
         assertEquals(64 << 10, GroupFactory.share(64 << 20, 25 << 20, 1000), "an eighth of a heap of 512 MiB");
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Callers that draw numbers from one session and are done with them, at the same moment. */
+/** Concurrent callers allocate and resolve sequence numbers of one session. */
 @Tag("deep")
 class NodeSessionRaceTest {
     private static final int CALLS = 3;
@@ -34,8 +34,8 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void nothingIsForgottenBeforeItIsResolvedAndEverythingThen() {
-        // a session has a window of 256 KiB: few states
+    void floorPassesExactlyTheResolvedNumbersUnderConcurrency() {
+        // Few rounds, because a session's window takes up to 256 KiB.
         Race.over(Scene::new).with(Scene::calls).with(Scene::calls).holds(1_500, scene -> {
             for (int i = 0; i < NodeSession.KEPT; i++) {
                 scene.session.draw();
@@ -46,7 +46,7 @@ class NodeSessionRaceTest {
         });
     }
 
-    /** Moves the floor without comparing. */
+    /** A deliberately broken session that advances its floor without compare-and-set. */
     private static final class Careless {
         private final AtomicLong floor = new AtomicLong(1);
 
@@ -60,7 +60,7 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void aFloorThatIsNotComparedIsNoticed() {
+    void harnessDetectsAdvancingTheFloorWithoutCompareAndSet() {
         Race.over(Careless::new)
                 .with(Careless::advance)
                 .with(Careless::advance)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class NodeSessionTest {
     private final NodeSession session = new NodeSession(7);
 
-    /** As many newer numbers that the floor may pass all that are older. */
+    /** Allocates enough numbers for the floor to pass all earlier ones. */
     private void drawNewer() {
         for (int i = 0; i < NodeSession.KEPT; i++) {
             session.draw();
@@ -43,13 +43,13 @@ class NodeSessionTest {
         session.advance();
         long next = session.draw();
         assertEquals(NodeSession.WINDOW + 1, next);
-        session.resolve(1); // same place as next
+        session.resolve(1); // same slot as next
         drawNewer();
         assertEquals(next, session.ackBelow());
     }
 
     @Test
-    void aCallThatHangsUsesTheWindowUpAndTheNodeGoesOnWithAnotherSession() {
+    void hungCallExhaustsTheWindowAndCausesANewSession() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
         long hanging = sessions.draw().id().sequence();
@@ -66,7 +66,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void theAnswersToTheNewestNumbersAreKeptAlthoughTheyHaveArrived() {
+    void newestResultsAreKeptAfterDelivery() {
         for (int i = 1; i <= 2 * NodeSession.KEPT; i++) {
             session.draw();
             session.resolve(i);
@@ -76,7 +76,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aSessionThatIsGoneIsReplaced() {
+    void expiredSessionIsReplaced() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
         first.state = NodeSession.State.GONE;
@@ -93,7 +93,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aNumberIsClaimedOnceAndOnlyIfItWasDrawn() {
+    void onlyAnAllocatedNumberCanBeClaimedAndOnlyOnce() {
         assertFalse(session.claim(1));
         session.draw();
         assertTrue(session.claim(1));
@@ -105,14 +105,14 @@ class NodeSessionTest {
     }
 
     @Test
-    void aLateAnswerToAnOldNumberDoesNotFreeTheOneThatHasItsPlace() {
+    void lateAnswerDoesNotResolveANewerNumberInTheSameSlot() {
         for (int i = 1; i <= NodeSession.WINDOW; i++) {
             session.draw();
             session.resolve(i);
         }
         session.advance();
         long next = session.draw();
-        assertTrue(session.claim(next)); // same place as 1
+        assertTrue(session.claim(next)); // Number 1 has the same slot.
         session.resolve(1);
         assertFalse(session.claim(next));
         session.resolve(next);

@@ -70,7 +70,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void aNumberOfMembersIsMetEachTimeThatOneLeavesAndComesBack() throws Exception {
+    void memberCountConditionsFollowAMemberThatLeavesAndReturns() throws Exception {
         Cluster.Member first = cluster.start(0);
         Conditions.Count voters = when(first).members(Member::voter);
         CompletableFuture<List<Member>> all = voters.atLeast(3);
@@ -117,7 +117,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void whatIsAppliedAndCommittedReachesAnIndexOnEveryNode() throws Exception {
+    void appliedAndCommittedConditionsCompleteOnEveryNode() throws Exception {
         cluster.startFirst(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Callers against a loop that answers as the test says, under a clock that the test moves. */
+/** Reads against a scripted event loop and a manual clock. */
 class GroupReadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -46,10 +46,10 @@ class GroupReadsTest {
     private final ReadLeases readLeases = new ReadLeases();
     private final Mailbox<Request> requests = new Mailbox<>(Request.class, 100, new WakeSignal());
     private final MusterConfig.Limits limits = group.node().config().limits();
-    private final CallLimiter door = new CallLimiter(limits, groupContext);
-    private final GroupReads reads = new GroupReads(group, readLeases, door, requests, () -> null);
+    private final CallLimiter limiter = new CallLimiter(limits, groupContext);
+    private final GroupReads reads = new GroupReads(group, readLeases, limiter, requests, () -> null);
     private final List<ReadCall.Need> asked = new ArrayList<>();
-    /** What the loop does about each question, in turn. */
+    /** The actions that the loop runs before answering, one for each request. */
     private final Deque<Runnable> before = new ArrayDeque<>();
 
     @BeforeEach
@@ -88,7 +88,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void aLeaderWithALeaseAsksNobody() {
+    void leaseReadNeedsNoRequestToTheLoop() {
         apply(3);
         lease(200, 3);
         assertEquals(3, read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
@@ -133,7 +133,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void aLeaseIsRenewedOnceByThoseWhoReadInItsSecondHalf() {
+    void readsInTheSecondHalfOfALeaseRenewItOnce() {
         lease(200, 0);
         groupContext.now = 99 * MILLI;
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
@@ -148,7 +148,7 @@ class GroupReadsTest {
 
     @Test
     @Tag("RD6")
-    void aSessionIsNotServedBeforeAQuorumWasHeardOf() {
+    void sessionReadNeedsOneQuorumConfirmationAfterStartup() {
         apply(7);
         before.add(() -> readLeases.levelWith(groupContext.now));
         assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied));
@@ -158,7 +158,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void aSessionWaitsForWhatItHasSeenAndNoLonger() {
+    void sessionReadWaitsOnlyForTheIndexOfItsToken() {
         readLeases.levelWith(0);
         apply(7);
         before.add(() -> apply(9));
@@ -177,7 +177,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void aBoundedReadAsksOnlyIfNothingYoungEnoughIsKnown() {
+    void boundedReadAsksTheQuorumOnlyIfTheLastConfirmationIsTooOld() {
         ReadOptions options = ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT);
         before.add(() -> readLeases.levelWith(groupContext.now));
         read(options);
@@ -195,7 +195,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void aBoundedReadThatFindsNothingYoungSaysHowOldTheStateIs() {
+    void failedBoundedReadReportsTheAgeOfTheState() {
         readLeases.levelWith(0);
         groupContext.now = 300 * MILLI;
         for (int i = 0; i < 3; i++) {
@@ -212,18 +212,18 @@ class GroupReadsTest {
     }
 
     @Test
-    void aReadWithoutAQuorumIsStaleForThoseWhoGaveABound() {
+    void boundedReadWithoutAQuorumFailsAsStale() {
         groupContext.meanwhile = () -> requests.drain(
                 request -> ((ReadCall) request).mayRun.settleFailure(new NoQuorumException("planted", TIMEOUT, null)));
         StaleReadException stale = assertThrows(
                 StaleReadException.class, () -> read(ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT)));
         assertTrue(stale.age().isEmpty());
         assertThrows(NoQuorumException.class, () -> read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
-        assertEquals(0, door.calls(), "everybody has left the door");
+        assertEquals(0, limiter.calls(), "everybody has left the door");
     }
 
     @Test
-    void laterReadsTakeTheSameWay() {
+    void asyncReadIsRepeatedIfTheLeaseExpiresDuringTheQuery() {
         lease(200, 0);
         List<Long> times = new ArrayList<>();
         var answer = reads.readAsync(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
@@ -235,7 +235,7 @@ class GroupReadsTest {
         groupContext.meanwhile.run();
         assertEquals("x", answer.join());
         assertEquals(2, times.size());
-        assertEquals(0, door.calls());
+        assertEquals(0, limiter.calls());
     }
 
     @Test

@@ -59,7 +59,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void aLeaderThatIsReadByLeaseRarelyAsksAnybody() {
+    void leaseReadsRarelyFallBackToTheQuorum() {
         Cluster.Member leader = cluster.leader();
         leader.write("x");
         ReadOptions byLease = ReadOptions.of(Consistency.LEASE, Cluster.TIMEOUT);
@@ -83,7 +83,7 @@ class ReadLevelsTest extends WithCluster {
             group(writer)
                     .in(client)
                     .call(Integer.toString(i).getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT));
-            // another service goes on with what it was handed as text
+            // Another service continues the session from its text form.
             ClientSession elsewhere = ClientSession.begin();
             elsewhere.join(client.text());
             List<String> seen =
@@ -94,7 +94,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void whoeverKnowsThePositionOfAWriteCanWaitForItAnywhere() throws Exception {
+    void indexOfAWriteCanBeAwaitedOnAnyNode() throws Exception {
         for (int i = 1; i <= 100; i++) {
             long index = group(cluster.leader())
                     .call("x".getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT))

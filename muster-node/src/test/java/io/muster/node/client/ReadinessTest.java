@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The status, the events and the probes of a node judge by one standard. */
+/** The status, the events and the health probes use the same definition of readiness. */
 class ReadinessTest extends WithCluster {
     @ParameterizedTest
     @CsvSource({"member, true", "quorum, false", "caught-up, false"})
     @Tag("deep")
-    void aNodeWithoutAQuorumIsReadyOnlyIfThatIsAllThatWasAsked(String standard, boolean ready) {
+    void readinessWithoutAQuorumDependsOnTheConfiguredStandard(String standard, boolean ready) {
         cluster = Cluster.of(directory, 3).with("muster.health.readiness", standard);
         cluster.startFirst(3);
         cluster.leader().write("x");

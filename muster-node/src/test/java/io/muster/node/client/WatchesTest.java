@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class WatchesTest {
-    /** A group as a test wants it to be. */
+    /** A group view whose values the test sets. */
     private static final class Scene implements GroupView {
         private volatile @Nullable String leader;
         private volatile long leadingTerm;
@@ -74,7 +74,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatIsSoAlreadyCompletesAtOnceAndLeavesNothingBehind() {
+    void conditionThatAlreadyHoldsCompletesAtOnceWithoutAWatch() {
         scene.leader = "n2";
         assertEquals("n2", watches.leaderElected().getNow(""));
         assertEquals("n2", watches.isFollower().getNow(""));
@@ -106,7 +106,7 @@ class WatchesTest {
     }
 
     @Test
-    void aChangeOfTheLeaderIsAnotherNodeAndNotTheSameOneAgain() {
+    void leaderChangedIgnoresReelectionOfTheSameNode() {
         scene.leader = "n2";
         CompletableFuture<String> changed = watches.leaderChanged();
         scene.leader = null;
@@ -120,7 +120,7 @@ class WatchesTest {
     }
 
     @Test
-    void aPositionIsReachedAlsoIfItIsPassed() {
+    void indexConditionCompletesWhenTheIndexIsExceeded() {
         CompletableFuture<Long> tenth = watches.applied().reaches(10);
         CompletableFuture<Long> committed = watches.committed().reaches(1);
         scene.applied = 9;
@@ -136,7 +136,7 @@ class WatchesTest {
         return new Member(id, "", role, Member.State.SYNCED, 0, -1, 0, Set.of());
     }
 
-    /** Until somebody is told, as the loop does it: who asks a predicate is another thread. */
+    /** Evaluates the watches until a future completes, because predicates run on another thread. */
     private void lookUntil(CompletableFuture<?> done) {
         Await.until("met", () -> {
             watches.look();
@@ -145,7 +145,7 @@ class WatchesTest {
     }
 
     @Test
-    void membersAreCountedAsAPredicatePicksThem() {
+    void memberCountUsesThePredicate() {
         scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.LEARNER));
         Conditions.Count voters = watches.members(Member::voter);
         assertEquals(scene.members, watches.members(any -> true).atLeast(2).getNow(List.of()), "at once");
@@ -169,7 +169,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatAPredicateThrowsIsForItsCallerAlone() {
+    void throwingPredicateFailsOnlyItsOwnFuture() {
         IllegalStateException thrown = new IllegalStateException("a bug of the caller");
         Conditions.Count faulty = watches.members(member -> {
             throw thrown;
@@ -188,7 +188,7 @@ class WatchesTest {
     }
 
     @Test
-    void aPredicateThatBlocksHoldsUpNobodyElse() throws InterruptedException {
+    void blockingPredicateDelaysNoOtherCondition() throws InterruptedException {
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         AtomicInteger calls = new AtomicInteger();
@@ -216,7 +216,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoGivesUpIsForgotten() {
+    void cancelledAndTimedOutWatchesAreRemoved() {
         CompletableFuture<Long> cancelled = watches.isLeader();
         CompletableFuture<Long> late = watches.isLeader().orTimeout(1, TimeUnit.MILLISECONDS);
         CompletableFuture<Long> patient = watches.isLeader();
@@ -228,7 +228,7 @@ class WatchesTest {
     }
 
     @Test
-    void asManyAsThereArePlacesMayWaitAndThosePlacesComeBack() {
+    void openWatchesAreBoundedAndReleaseTheirCapacity() {
         List<CompletableFuture<Long>> all = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             all.add(watches.isLeader());
@@ -243,7 +243,7 @@ class WatchesTest {
     }
 
     @Test
-    void whenTheNodeEndsWhoeverWaitsHearsOfIt() {
+    void closeCompletesAllOpenWatches() {
         scene.reason = null;
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> offline = watches.offline();
@@ -258,7 +258,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoWaitsForALeaderInVainIsToldWhy() {
+    void awaitLeaderReportsWhyItFailed() {
         NoQuorumException none =
                 assertThrows(NoQuorumException.class, () -> watches.awaitLeader(Duration.ofMillis(20)));
         assertTrue(String.valueOf(none.getMessage()).contains("nobody leads"), none::getMessage);

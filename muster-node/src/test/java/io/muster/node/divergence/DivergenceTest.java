@@ -174,7 +174,7 @@ class DivergenceTest {
     }
 
     @Test
-    void withoutAMajorityAllOnlyReport() {
+    void divergenceWithoutAMajorityIsOnlyReported() {
         startAll();
         machines[1].bias = 1;
         machines[2].bias = 2;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 class EventHubRaceTest {
     private static final int EACH = 3;
-    // every event is logged, which is right in a node and too much here; held, since loggers are collected
+    // Used to silence the event log. The field keeps the logger from being garbage-collected.
     private static final Logger LOGGER = Logger.getLogger(EventHub.class.getPackageName());
 
     @BeforeAll
@@ -68,7 +68,7 @@ class EventHubRaceTest {
     }
 
     @Test
-    void everyEventArrivesOnceInOrderAndAlone() {
+    void eventsAreDeliveredOnceInOrderAndNeverConcurrently() {
         Race.over(Scene::new)
                 .with(scene -> scene.publish(0))
                 .with(scene -> scene.publish(100))

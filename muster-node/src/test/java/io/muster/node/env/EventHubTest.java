@@ -26,7 +26,7 @@ class EventHubTest {
     }
 
     @Test
-    void theFirstListenerHearsWhatWasToldBeforeItCame() {
+    void firstListenerReceivesEarlierEvents() {
         publish(1, 3);
         hub.listen(event -> heard.add(event.term()));
         publish(4, 5);
@@ -34,7 +34,7 @@ class EventHubTest {
     }
 
     @Test
-    void anErrorOfAListenerEndsNeitherTheDeliveryToOthersNorThatOfTheNextEvent() {
+    void listenerErrorAffectsNeitherOtherListenersNorLaterEvents() {
         hub.listen(event -> {
             throw new StackOverflowError("planted");
         });
@@ -46,7 +46,7 @@ class EventHubTest {
     }
 
     @Test
-    void whatNobodyListensToIsBoundedAndTheOldestGo() {
+    void queueWithoutListenersDropsTheOldestEvents() {
         publish(1, 3_000);
         hub.listen(event -> heard.add(event.term()));
         await(3_000 - 1_023, 3_000);
@@ -55,7 +55,7 @@ class EventHubTest {
     @Test
     void newsOfThousandsOfGroupsAreNotAllLogged() {
         try (LogLines lines = new LogLines()) {
-            EventHub fresh = new EventHub(new StillSurroundings());
+            EventHub fresh = new EventHub(new FrozenClock());
             for (int group = 0; group < 10_000; group++) {
                 fresh.publish(new ClusterEvent.NodeReady("g" + group, 1, "planted"));
             }
@@ -63,8 +63,8 @@ class EventHubTest {
         }
     }
 
-    /** No second passes. */
-    private static final class StillSurroundings implements NodeEnvironment {
+    /** An environment whose clock stands still. */
+    private static final class FrozenClock implements NodeEnvironment {
         @Override
         public long nanoTime() {
             return 0;
@@ -72,7 +72,7 @@ class EventHubTest {
     }
 
     @Test
-    void manyPublishersLoseNothingAndEachIsHeardInItsOrder() throws InterruptedException {
+    void concurrentPublishersLoseNoEventsAndKeepTheirOrder() throws InterruptedException {
         hub.listen(event -> heard.add(event.term()));
         List<Thread> publishers = new ArrayList<>();
         for (int p = 0; p < 4; p++) {
@@ -94,7 +94,7 @@ class EventHubTest {
     }
 
     @Test
-    void theGroupsOfTheServicesShareTheirLines() {
+    void serviceGroupsShareOneLogLine() {
         List<String> groups = List.of("first", "muster-locks", "muster-shard-0", "muster-shard-1");
         hub.describe("n1", groups);
         try (LogLines lines = new LogLines()) {

@@ -137,17 +137,17 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void anotherGroupOfTheSameNameHasNothingOfTheOldOne() {
+    void recreatedGroupStartsEmpty() {
         start(3, 3);
-        for (int life = 1; life <= 5; life++) {
-            Group group = create(life % 3);
-            assertEquals(life, add(group, life), "life " + life);
-            assertEquals(2L * life, add(on((life + 1) % 3), life));
-            delete((life + 2) % 3);
+        for (int generation = 1; generation <= 5; generation++) {
+            Group group = create(generation % 3);
+            assertEquals(generation, add(group, generation), "life " + generation);
+            assertEquals(2L * generation, add(on((generation + 1) % 3), generation));
+            delete((generation + 2) % 3);
         }
     }
 
-    /** What a client has seen of the old one would else hold up its reads of the new one for ever. */
+    /** Otherwise the old group's token would block the client's reads forever. */
     @Test
     void aClientThatHasSeenTheOldGroupReadsTheNewOne() {
         start(1, 1);
@@ -165,7 +165,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void itsSpaceIsGivenBack() {
+    void deletingAGroupFreesItsDiskSpace() {
         cluster = Cluster.of(directory, 1).with("muster.snapshot.entries", "10");
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<LogStore> logs = new ArrayList<>();
@@ -193,7 +193,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void whatCannotBeIsRefusedWithTheReason() {
+    void invalidGroupRequestsAreRefusedWithAReason() {
         start(1, 1);
         create(0);
         var administration = cluster.get(0).node().administration();
@@ -218,7 +218,7 @@ class CreatedGroupsTest extends WithCluster {
         administration.createGroup("c", "sum", Cluster.TIMEOUT);
     }
 
-    /** The log names all groups at the beginning of each segment: one that did not fit would end the node. */
+    /** Each segment's header lists all groups, and overflowing it would halt the node. */
     @Test
     void thereAreNoMoreGroupsThanTheLogTakes() {
         cluster = Cluster.of(directory, 1)
@@ -236,7 +236,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void whoeverAsksHearsWhyAStateMachineCannotBeMade() {
+    void createReportsWhyTheStateMachineCouldNotBeCreated() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> {
             throw new NoClassDefFoundError("com/example/Left");
@@ -248,9 +248,9 @@ class CreatedGroupsTest extends WithCluster {
         delete(0);
     }
 
-    /** On the loop it would end every node, and again at each start. */
+    /** A failure on the event loop would halt every node, again at each restart. */
     @Test
-    void aStateWithoutADigestEndsNoNode() {
+    void failingDigestDoesNotHaltTheNode() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> new Journal() {
             @Override
@@ -265,9 +265,9 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(1, cluster.leader().write("goes on"));
     }
 
-    /** Its name has gone to another one before this node has so much as made its state machine. */
+    /** The name is reused before this node has created the first group's state machine. */
     @Test
-    void aGroupThatBeginsLateStillEnds() {
+    void groupDeletedBeforeItStartsIsStillCleanedUp() {
         cluster = Cluster.of(directory, 3);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         cluster.start(0);
@@ -313,17 +313,17 @@ class CreatedGroupsTest extends WithCluster {
                 .anyMatch(entry -> new String(entry.payload().toArray(), StandardCharsets.ISO_8859_1).contains(word));
     }
 
-    /** After a crash in between only these data say which members the group had, and so who may still decide in it. */
+    /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void itsDataGoWhenTheOthersKnowThatItWasLeft() {
+    void groupDataIsDeletedOnlyAfterTheCatalogRecordsTheDeparture() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();
         cluster.log = opened -> new PassingLog(opened) {
             @Override
-            public void write(List<Write> unit) {
-                super.write(unit);
-                for (Write write : unit) {
+            public void write(List<Write> batch) {
+                super.write(batch);
+                for (Write write : batch) {
                     if (write instanceof Write.Append append && tells(append, "Left")) {
                         steps.add("left");
                     }
@@ -344,7 +344,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void allOfThemAreThereAgainAfterARestart() {
+    void createdGroupsSurviveARestart() {
         start(3, 3);
         Group group = create(0);
         assertEquals(5, add(group, 5));
@@ -356,9 +356,8 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(6, add(on(2), 1));
     }
 
-    /** It was down while one group ended and another one of its name began. */
     @Test
-    void aNodeThatComesBackFollows() {
+    void returningNodeCatchesUpWithDeletionAndRecreation() {
         start(3, 3);
         assertEquals(5, add(create(0), 5));
         on(2);
@@ -370,9 +369,9 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(3, add(on(2), 2));
     }
 
-    /** A thousand groups would say the same thing a thousand times. */
+    /** Otherwise a thousand groups would publish the same event. */
     @Test
-    void thatAMemberComesAndGoesIsNotToldForEachOfThem() {
+    void memberEventsAreNotPublishedForCreatedGroups() {
         start(3, 3);
         create(0);
         List<ClusterEvent> events = new CopyOnWriteArrayList<>();
@@ -393,9 +392,9 @@ class CreatedGroupsTest extends WithCluster {
                                 && back.group().equals(TENANT))));
     }
 
-    /** It may have voted there, and has forgotten it. */
+    /** The node may have lost votes that it cast in those groups. */
     @Test
-    void aWipedNodeIsTakenInAgainByThemToo() {
+    void wipedNodeIsReadmittedToCreatedGroups() {
         start(3, 3);
         Group group = create(0);
         assertEquals(5, add(group, 5));
@@ -410,9 +409,9 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(8, add(on(2), 2));
     }
 
-    /** The others come with empty directories: they must not found with each other what the first one has kept. */
+    /** The other nodes return empty, and must not bootstrap a group that the survivor still holds. */
     @Test
-    void whatTheLastSurvivorHasKeptIsNotFoundedAgain() {
+    void createdGroupIsNotBootstrappedAgainAfterForcedRecovery() {
         start(3, 3);
         assertEquals(5, add(create(0), 5));
         for (int i = 0; i < 3; i++) {
@@ -433,7 +432,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void aNodeThatJoinsLaterGetsThemToo() {
+    void joiningNodeReceivesTheCreatedGroups() {
         start(4, 3);
         assertEquals(5, add(create(0), 5));
         cluster.start(3);

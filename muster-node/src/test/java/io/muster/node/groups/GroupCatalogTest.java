@@ -26,7 +26,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which groups there are, order by order. */
+/** Applies commands to the catalog one at a time. */
 @Tag("S21")
 class GroupCatalogTest {
     private static final String NAME = "tenant";
@@ -89,9 +89,9 @@ class GroupCatalogTest {
         assertTrue(next < 0, "never that of a group that the application brings along");
     }
 
-    /** Whoever gave up at his deadline does not know whether his order is still under way. */
+    /** A command may still be in flight after its caller has timed out. */
     @Test
-    void ordersThatComeLateChangeNothing() {
+    void delayedCommandsChangeNothing() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         int id = order(creation).id();
         order(new Delete(NAME, id));
@@ -116,7 +116,7 @@ class GroupCatalogTest {
         assertFalse(Objects.requireNonNull(catalog.groups().get(NAME)).deleted());
     }
 
-    /** Node 4 has taken the place of node 3 in the catalogue, and the group may not have heard of it. */
+    /** Node 4 has taken the place of node 3 in the catalog, and the group may not have heard of it. */
     @Test
     void theGroupsOwnVotersDecideWhenItHasEnded() {
         int id = create("a").id();
@@ -129,7 +129,7 @@ class GroupCatalogTest {
         assertFalse(catalog.groups().containsKey(NAME));
     }
 
-    /** Seed 1003121: of two voters one was lost for good, and alone it can decide nothing. */
+    /** One of two voters is permanently lost, and cannot form a quorum alone. */
     @Test
     void whoeverNoMajorityCanDoWithoutEndsTheGroupByLeaving() {
         int id = create("a").id();
@@ -175,7 +175,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void namesKindsAndNumbersAreKept() {
+    void createChecksTheKindAndTheGroupLimit() {
         create("a");
         Answer other = create("b");
         assertEquals(Verdict.OTHER_KIND, other.verdict());
@@ -187,7 +187,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void comesBackFromASnapshot() throws Exception {
+    void catalogIsRestoredFromASnapshot() throws Exception {
         int id = create("a").id();
         order(new Delete(NAME, id));
         left(id, 1);
@@ -204,9 +204,9 @@ class GroupCatalogTest {
         assertNotEquals(id, other.apply(new Create(NAME, "a", 2, 1, Map.of())).id());
     }
 
-    /** Whoever has come to the cluster later would take the group for one that was there before it. */
+    /** Otherwise a node that joined later would not know that it is an initial member of the group. */
     @Test
-    void whoeverIsKnownElsewhereIsNamedInTheFirstEntry() {
+    void firstEntryRecordsDirectoryIdsKnownFromOtherGroups() {
         members = InitialVoters.of(List.of("n1", "n2")).membership();
         order(new Create(NAME, "a", 2, 0, Map.of(NodeKey.of("n2"), 7L)));
         Membership first = Membership.decode(

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dmuster.groups=10000} tries more. */
+/** Runs a thousand groups, or as many as {@code -Dmuster.groups} specifies. */
 @Tag("deep")
 class ManyGroupsTest extends WithCluster {
     private static final List<String> GROUPS = IntStream.range(0, Integer.getInteger("muster.groups", 1_000))

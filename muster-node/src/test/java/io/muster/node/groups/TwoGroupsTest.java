@@ -68,7 +68,7 @@ class TwoGroupsTest extends WithCluster {
     }
 
     @Test
-    void aNodeThatJoinsIsTakenIntoBothAndOneThatIsRemovedIsGoneFromBoth() {
+    void joinAndRemovalApplyToBothGroups() {
         cluster.start(3);
         awaitVoters(3, "n1", "n2", "n3", "n4");
         cluster.get(3).node().administration().remove("n1", Cluster.TIMEOUT);
@@ -77,9 +77,9 @@ class TwoGroupsTest extends WithCluster {
         write("two");
     }
 
-    /** It may speak again only when no group counts on its old data any more. */
+    /** The quarantine ends only when no group relies on the old directory. */
     @Test
-    void aWipedNodeIsTakenInAgainByBoth() {
+    void wipedNodeIsReadmittedToBothGroups() {
         int wiped = 0;
         cluster.stop(wiped);
         Directories.wipe(cluster.data(wiped));

@@ -34,14 +34,14 @@ class ApplyLagTest {
     }
 
     @Test
-    void aNewTermDoesNotMakeUpForWhatIsMissing() {
+    void newTermDoesNotResetTheLag() {
         lag.look(5, 20, true, 10);
         assertEquals(10, lag.look(5, 0, false, 500).since());
         assertEquals(10, lag.look(6, 21, false, 600).since());
     }
 
     @Test
-    void whoeverWasAwayOwesWhatALeaderHasCommittedSinceWhoKnowsIt() {
+    void pausedNodeMustApplyAFreshCommitIndexToBeCaughtUp() {
         assertTrue(lag.look(5, 5, true, 1).caughtUp());
         lag.away(100);
         lag.heard(100, 5, true);
@@ -55,7 +55,7 @@ class ApplyLagTest {
     }
 
     @Test
-    void whoeverLacksNothingHasCaughtUpAtOnce() {
+    void nodeWithoutUnappliedCommitsIsCaughtUpAtOnce() {
         assertEquals(new Seen(0, 0, false), lag.look(7, 7, false, 10), "a new leader tells what it knew before");
         assertEquals(new Seen(0, 0, true), lag.look(8, 8, true, 10));
     }

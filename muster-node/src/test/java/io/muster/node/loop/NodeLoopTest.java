@@ -38,7 +38,7 @@ class NodeLoopTest {
             new TickClock(0, groupContext.groupContext(1).node().config().timing());
     private final NodeLoop loop = new NodeLoop(transport, clock, new Nobody(), 10);
 
-    /** Takes its time, and brings a message that was sent a moment before it returns. */
+    /** A transport whose poll advances the clock and then delivers a new message. */
     private final class Sleepy implements Transport {
         private long sleeps;
 
@@ -95,7 +95,7 @@ class NodeLoopTest {
         public void known(int group, Consistency level) {}
     }
 
-    private static final class Nobody implements NodeLoop.Life {
+    private static final class Nobody implements NodeLoop.Supervisor {
         @Override
         public void ticked(long nowNanos) {}
 
@@ -118,7 +118,7 @@ class NodeLoopTest {
         }
     }
 
-    /** One turn, as the thread of the loop takes it. */
+    /** Runs one iteration as the loop's thread would. */
     private void turn() {
         long now = groupContext.now;
         if (loop.doWork(now) == 0) {
@@ -142,8 +142,8 @@ class NodeLoopTest {
     void aMessageIsNeverTakenForOlderThanItIs() {
         loop.add(new GroupDriver(groupContext.groupContext(1, 2, 3), loop));
         turn();
-        // the thread sleeps for ten seconds between a look at the clock and the socket: a voter that took the heartbeat
-        // for ten seconds old would not feel bound by it
+        // The thread pauses for ten seconds between reading the clock and the socket. A voter that dated the heartbeat
+        // before the pause would not honor the lease.
         transport.sleeps = 10_000 * MILLI;
         while (steps.stream().noneMatch(Input.Received.class::isInstance)) {
             turn();

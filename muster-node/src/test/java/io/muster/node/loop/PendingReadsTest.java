@@ -60,7 +60,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void allWhoWaitAtTheEndOfATurnShareOneQuestion() {
+    void readsOfOneIterationShareAReadIndexRequest() {
         ReadCall a = arrive();
         ReadCall b = arrive();
         gate.turn(0);
@@ -75,7 +75,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD2")
-    void whoComesWhileAQuestionIsUnderWayWaitsForTheNextOne() {
+    void readThatArrivesDuringARequestWaitsForTheNextOne() {
         ReadCall early = arrive();
         gate.turn(0);
         ReadCall late = arrive();
@@ -94,7 +94,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD2")
-    void aQuestionWithoutAnAnswerIsAskedAgainUnderANewNumber() {
+    void unansweredRequestIsRepeatedWithANewId() {
         ReadCall call = arrive();
         gate.turn(0);
         gate.turn(1);
@@ -143,7 +143,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void withoutALeaderOrAQuorumItSaysThat() {
+    void timeoutReportsAMissingLeaderOrQuorum() {
         ReadCall nobody = arrive();
         gate.turn(0);
         gate.tick(DEADLINE);
@@ -158,7 +158,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void aRefusedQuestionIsAskedAgainAfterAPauseOrWhenALeaderAppears() {
+    void refusedRequestIsRepeatedAfterAPauseOrWhenALeaderAppears() {
         arrive();
         gate.turn(0);
         gate.refused(asked.get(0), new Refusal.NotLeader(0), 0);
@@ -173,7 +173,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void readsByLeaseShareAQuestionOfTheirOwn() {
+    void leaseReadsUseASeparateRequest() {
         ReadCall sure = arrive();
         ReadCall cheap = arrive(ReadCall.Need.LEADER, 0);
         gate.turn(0);
@@ -186,7 +186,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void whoWaitsForAnIndexAsksNobody() {
+    void waitingForAnIndexSendsNoRequest() {
         ReadCall there = arrive(ReadCall.Need.INDEX, APPLIED);
         ReadCall far = arrive(ReadCall.Need.INDEX, 9);
         ReadCall near = arrive(ReadCall.Need.INDEX, 7);
@@ -202,20 +202,20 @@ class PendingReadsTest {
     }
 
     @Test
-    void whatASessionHasSeenIsAskedForOnlyIfItIsNews() {
+    void sessionReadAsksTheQuorumOnlyForAnIndexNotKnownToBeCommitted() {
         ReadCall there = arrive(ReadCall.Need.SEEN, APPLIED);
         ReadCall underway = arrive(ReadCall.Need.SEEN, COMMITTED);
         gate.turn(0);
         assertTrue(there.mayRun.settled());
         assertEquals(List.of(), asked);
-        ReadCall news = arrive(ReadCall.Need.SEEN, COMMITTED + 1);
+        ReadCall ahead = arrive(ReadCall.Need.SEEN, COMMITTED + 1);
         gate.turn(0);
         assertEquals(List.of(false), byLease);
         gate.applied(COMMITTED);
         assertTrue(underway.mayRun.settled());
-        assertFalse(news.mayRun.settled());
+        assertFalse(ahead.mayRun.settled());
         gate.answered(asked.get(0), COMMITTED, COMMITTED);
-        assertTrue(news.mayRun.settled(), "its caller will see that it was made up");
+        assertTrue(ahead.mayRun.settled(), "its caller will see that it was made up");
     }
 
     @Test
@@ -233,7 +233,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("L5")
-    void closingEndsThoseThatWaitInEveryStage() {
+    void closeFailsPendingReadsInEveryStage() {
         ReadCall confirmed = arrive();
         gate.turn(0);
         gate.answered(asked.get(0), 7, 5);

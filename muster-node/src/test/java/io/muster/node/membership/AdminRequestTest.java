@@ -25,7 +25,7 @@ class AdminRequestTest {
         return AdminRequest.members(List.of(changes)).against(group, AdminRequestTest::spoken, key -> true);
     }
 
-    /** What is known of a member that has introduced itself. */
+    /** Adds the address that a handshake would have reported. */
     private static MemberInfo spoken(long key, MemberInfo logged) {
         return logged.at("h" + key + ":1");
     }
@@ -35,14 +35,14 @@ class AdminRequestTest {
     }
 
     @Test
-    void whatIsSoAlreadyNeedsNoChange() {
+    void fulfilledRequestNeedsNoChange() {
         assertEquals(List.of(), open(WITH_LEARNER, MemberChange.add("n4", "h4:4")));
         assertEquals(List.of(), open(THREE, MemberChange.promote("n1"), MemberChange.remove("n9")));
     }
 
     /** Guards against: a witness can become the only voter, and no node can ever lead. */
     @Test
-    void aWitnessAloneIsNoClusterAlsoIfTheLogDoesNotCallItOne() {
+    void witnessCannotBecomeTheOnlyVoterEvenIfTheLogLacksItsFlag() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         assertEquals(
                 2, others.against(THREE, AdminRequestTest::spoken, key -> true).size());
@@ -57,7 +57,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void somebodyMustBeLeftWhoMayLead() {
+    void changeMustLeaveAVoterThatMayLead() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         IllegalArgumentException refused = assertThrows(
                 IllegalArgumentException.class,
@@ -66,7 +66,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void aNewMemberIsALearnerThatRisesUnlessItIsAskedOtherwise() {
+    void newMemberStartsAsALearnerAndIsPromotedByDefault() {
         assertEquals(
                 List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, true))),
                 open(THREE, MemberChange.add("n5", "h5:5")));
@@ -110,13 +110,13 @@ class AdminRequestTest {
     }
 
     @Test
-    void whoeverIsNoMemberCannotBePromotedOrDemoted() {
+    void nonMemberCannotBePromotedOrDemoted() {
         assertThrows(IllegalArgumentException.class, () -> open(THREE, MemberChange.promote("n4")));
         assertThrows(IllegalArgumentException.class, () -> open(THREE, MemberChange.demote("n4")));
     }
 
     @Test
-    void motionsTravelAndGarbageIsNone() {
+    void requestsRoundTripAndMalformedBytesDecodeToNull() {
         AdminRequest members =
                 AdminRequest.members(List.of(MemberChange.add("n5", "[::1]:5"), MemberChange.remove("n1")));
         assertEquals(members, AdminRequest.decode(members.encode().toArray()));

@@ -50,7 +50,7 @@ class AdministrationTest extends WithCluster {
     }
 
     @Test
-    void theLeadershipMovesToWhomAnyNodeNames() {
+    void anyNodeCanTransferLeadershipToANamedVoter() {
         Cluster.Member other = cluster.others(leader).get(1);
         long term = leader.leadingTerm();
         of(follower).transfer(Cluster.GROUP, other.id(), Cluster.TIMEOUT);
@@ -64,9 +64,8 @@ class AdministrationTest extends WithCluster {
         assertEquals(2, follower.write("after"));
     }
 
-    /** M18, B22: who stops in order has chosen the next leader before it is gone. */
     @Test
-    void aLeaderThatStopsHandsOverFirst() {
+    void stoppingLeaderTransfersLeadershipFirst() {
         BlockingQueue<ClusterEvent> events = new LinkedBlockingQueue<>();
         leader.node().listen(events::add);
         long term = leader.leadingTerm();
@@ -78,7 +77,7 @@ class AdministrationTest extends WithCluster {
                 () -> events.contains(new ClusterEvent.LeadershipTransferred(Cluster.GROUP, term + 1, next.id())));
     }
 
-    /** The deadline may come at any moment: only before anything was asked for is it known that nothing happens. */
+    /** The deadline may expire at any point. The failure is definite only before a request was sent. */
     @Test
     void aFailureIsDefiniteOnlyIfNothingHappens() {
         Cluster.Member third = cluster.others(leader).get(1);
@@ -89,7 +88,7 @@ class AdministrationTest extends WithCluster {
                 of(follower).demote(id, Duration.ofMillis(millis));
             } catch (MusterException e) {
                 if (e.outcome() == Outcome.DEFINITE) {
-                    // a member already: but now whatever was under way at the leader is committed
+                    // Adding an existing member waits until any change in progress is committed.
                     of(leader).add(id, address, Cluster.TIMEOUT);
                     assertEquals(Member.Role.VOTER, role(leader, id), millis + " ms: " + e);
                 }
@@ -98,9 +97,9 @@ class AdministrationTest extends WithCluster {
         }
     }
 
-    /** The new node is a member already when the deadline comes: that is no call that did nothing. */
+    /** The new node is already a member at the deadline, so the failure cannot be definite. */
     @Test
-    void aReplacementThatBreaksOffHalfwayHasBegun() {
+    void halfFinishedReplacementHasAnUnknownOutcome() {
         String id = cluster.others(leader).get(1).id();
         MembershipException late = assertThrows(
                 MembershipException.class, () -> of(follower).replace(id, "n9", "127.0.0.1:1", Duration.ofSeconds(2)));
@@ -108,7 +107,7 @@ class AdministrationTest extends WithCluster {
         assertEquals(Member.Role.LEARNER, role(leader, "n9"));
     }
 
-    /** Seeds 237 and 253: everybody votes as far as it knows, and that may be old. */
+    /** The node's configuration already shows the result, but may be stale. */
     @Test
     void aNodeThatIsCutOffCallsNothingDone() {
         follower.gate().cut = true;
@@ -143,9 +142,8 @@ class AdministrationTest extends WithCluster {
                 new ClusterEvent.ConfigurationChanged(Cluster.GROUP, term, follower.id(), two, List.of(id))));
     }
 
-    /** R13, B53: the one that asks is the one that goes, and it leads. */
     @Test
-    void aLeaderRemovesItselfAndTheOthersGoOn() {
+    void clusterContinuesAfterTheLeaderRemovesItself() {
         of(leader).remove(leader.id(), Cluster.TIMEOUT);
         Await.until("another one leads", () -> cluster.others(leader).stream().anyMatch(m -> m.leadingTerm() > 0));
         assertEquals(2, follower.write("without the old leader"));
@@ -157,7 +155,7 @@ class AdministrationTest extends WithCluster {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedWithAReason() {
+    void impossibleChangesAreRefusedWithAReason() {
         assertRefused(Reason.IMPOSSIBLE, "not a member", () -> of(follower).promote("n9", Cluster.TIMEOUT));
         assertRefused(
                 Reason.IMPOSSIBLE, "does not vote", () -> of(follower).transfer(Cluster.GROUP, "n9", Cluster.TIMEOUT));
@@ -179,7 +177,7 @@ class AdministrationTest extends WithCluster {
     }
 
     @Test
-    void theLastMajorityCannotBeRemovedBySlip() {
+    void removalThatWouldLoseTheQuorumIsRefused() {
         Cluster.Member dead = cluster.others(leader).get(1);
         cluster.stop(cluster.indexOf(dead));
         Await.until("it is missed", () -> leader.status().members().stream()

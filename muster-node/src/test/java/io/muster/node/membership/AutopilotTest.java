@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What n1 does about n2, who has new data, in a group that it leads. */
+/** How the leader n1 readmits n2, which has a new data directory. */
 class AutopilotTest extends AdmissionFixture {
-    /** What becomes of n2, who holds the whole log. */
+    /** Returns the entry of n2, which has caught up, after the autopilot's changes. */
     private Membership.Member after(Standing standing, MemberInfo logged) {
         return after(standing, logged, 0, 0);
     }
 
-    /** The same some time after the leader has seen this configuration, when n2 has been silent for some time. */
+    /** Also sets how long the leader has known the configuration, and how long n2 has been silent. */
     private Membership.Member after(Standing standing, MemberInfo logged, long nanos, long silence) {
         Membership members =
                 THREE.with(List.of(new Change(N2, standing, logged.encode()))).settled();
@@ -33,7 +33,7 @@ class AutopilotTest extends AdmissionFixture {
                 new Status(Role.LEADER, 1, N1, 3, 3, 3, 3, 3, 0, members, 3, members, 0, 0, Status.Backlog.NONE, peers);
         PlainPorts plain = new PlainPorts(true);
         Autopilot pilot =
-                new Autopilot(new PlainPorts(true, silence, plain.sent(), plain.config(), plain.metrics(), door));
+                new Autopilot(new PlainPorts(true, silence, plain.sent(), plain.config(), plain.metrics(), admission));
         pilot.due(seen, 0);
         List<Change> due = pilot.due(seen, nanos);
         return Objects.requireNonNull((due.isEmpty() ? members : members.with(due)).member(N2));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Whom n1, which leads, removes when it hears nothing of it for a minute, if three voters are left. */
+/** The leader n1 removes members after a minute without contact, but keeps three voters. */
 class DeadMemberCleanupTest {
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
@@ -68,7 +68,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void theOneThatIsSilentForTheLongestTimeGoesFirst() {
+    void longestDisconnectedMemberIsRemovedFirst() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(5)));
         away.add("n2");
@@ -78,7 +78,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void whoComesBackInTimeStays() {
+    void memberThatReturnsInTimeIsKept() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(5)));
         away.clear();
@@ -109,7 +109,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void nobodyGoesUnlessThatIsAskedFor() {
+    void disabledCleanupRemovesNoMember() {
         away.add("n3");
         DeadMemberCleanup off = of(Duration.ZERO);
         Status seen = leading(1, voters(5));

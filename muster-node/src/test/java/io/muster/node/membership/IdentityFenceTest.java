@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 class IdentityFenceTest extends AdmissionFixture {
     /** Guards against: a leader removed from another group ignores the reads of replaced members. */
     @Test
-    void aGroupThatNamesNewDataHearsThemThoughTheLogOfAnotherHasEnded() {
+    void groupAcceptsAReadmittedMemberDespiteTheStaleLogOfAnotherGroup() {
         assertNull(answer(5, 1, 100));
         status = status(naming(5), 3, 3);
         assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 9), false));
-        assertTrue(door.peerRegistry().isAheadOfLog(N2));
+        assertTrue(admission.peerRegistry().isAheadOfLog(N2));
 
         IdentityFence ended = fence(1);
-        IdentityFence led = new IdentityFence(2, N1, door, () -> naming(6));
+        IdentityFence led = new IdentityFence(2, N1, admission, () -> naming(6));
         for (Message asked : List.of(
                 new Message.ReadIndex(2, N2, N1, 1, 1), new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {
             assertFalse(ended.hears(asked));

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** When n1, which leads, makes way for somebody else. */
+/** When the leader n1 yields to a voter with a higher priority. */
 class LeaderPriorityTest {
     private static final long N2 = NodeKey.of("n2");
     private static final long N3 = NodeKey.of("n3");
@@ -63,7 +63,7 @@ class LeaderPriorityTest {
                         new Status.PeerStatus(N3, third, third + 1, 0, 0)));
     }
 
-    /** Election timeouts until somebody is to take over, and who; looked at ten times in each. */
+    /** Returns the first transfer target, and the number of election timeouts until it was chosen. */
     private Map.Entry<Long, Long> first(LeaderPriority leaderPriority, Status seen, int atMost) {
         for (long step = 0; step <= 10L * atMost; step++) {
             long due = leaderPriority.due(seen, now);
@@ -82,19 +82,19 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void nobodyTakesOverWhoHasTheSamePriorityOrWantsToLeadLess() {
+    void equalOrLowerPriorityCausesNoTransfer() {
         eager.putAll(Map.of(N2, 2 + 5, N3, 1));
         assertEquals(Map.entry(0L, 100L), first(of("normal", "5"), leading(1, 9_000, 9_000), 100));
     }
 
     @Test
-    void aReluctantLeaderMakesWayForEveryNormalNode() {
+    void reluctantLeaderYieldsToAnyNormalNode() {
         eager.putAll(Map.of(N2, 1, N3, 2));
         assertEquals(Map.entry(N3, 4L), first(of("reluctant", "0"), leading(1, 9_000, 9_000), 20));
     }
 
     @Test
-    void whoIsFarBehindOrOutOfContactHasToWait() {
+    void laggingOrUnreachableVoterIsNotChosen() {
         eager.putAll(Map.of(N2, 2 + 8, N3, 2 + 7));
         LeaderPriority leaderPriority = of("normal", "0");
         assertEquals(N3, first(leaderPriority, leading(1, 1_000, 9_000), 20).getKey());
@@ -102,7 +102,7 @@ class LeaderPriorityTest {
         assertEquals(0L, first(leaderPriority, leading(1, 1_000, 9_000), 100).getKey());
     }
 
-    /** Its disk is full, say, and nobody writes much: it is never far behind, and never level. */
+    /** A voter with a full disk under light load is never far behind, but never catches up. */
     @Test
     void whoDoesNotStoreWhatIsWrittenDoesNotTakeOver() {
         eager.put(N2, 2 + 8);
@@ -111,7 +111,7 @@ class LeaderPriorityTest {
             assertEquals(0, leaderPriority.due(leading(1, 9_000 + look, 9_000, 0), now));
             now += ELECTION;
         }
-        for (int look = 1; look < LeaderPriority.LOOKS; look++) {
+        for (int look = 1; look < LeaderPriority.CHECKS; look++) {
             assertEquals(0, leaderPriority.due(leading(1, 9_100 + look, 9_099 + look, 0), now), "one is on its way");
             now += ELECTION;
         }
@@ -119,7 +119,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void aFormerLeadershipDoesNotCount() {
+    void newTermRestartsTheWaitingPeriod() {
         eager.put(N2, 2 + 1);
         LeaderPriority leaderPriority = of("normal", "0");
         assertEquals(0L, first(leaderPriority, leading(1, 9_000, 9_000), 3).getKey());
@@ -127,17 +127,17 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void whoNeverLeadsForLongGetsItEverMoreRarelyUntilThatIsForgotten() {
+    void repeatedTransfersBackOffUntilTheWaitIsReset() {
         eager.put(N2, 2 + 1);
         LeaderPriority leaderPriority = of("normal", "0");
         long wait = 0;
         for (int term = 1; term < 12; term++) {
             long next =
                     first(leaderPriority, leading(term, 9_000, 9_000), 10_000).getValue();
-            assertTrue(next >= Math.min(2 * wait, LeaderPriority.LOOKS_MAX - 1), next + " after " + wait);
+            assertTrue(next >= Math.min(2 * wait, LeaderPriority.CHECKS_MAX - 1), next + " after " + wait);
             wait = next;
         }
-        assertEquals(LeaderPriority.LOOKS_MAX - 1, wait);
+        assertEquals(LeaderPriority.CHECKS_MAX - 1, wait);
         now += Duration.ofHours(2).toNanos();
         assertEquals(Map.entry(N2, 4L), first(leaderPriority, leading(99, 9_000, 9_000), 20));
     }

@@ -20,30 +20,31 @@ import io.muster.wire.Hello;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that decides alone, as far as it knows: nobody could keep it from leading. */
+/** A node whose log lists it as the only voter, so that no peer can keep it from leading. */
 class OnlyVoterTest extends AdmissionFixture {
-    /** It would lead beside them: nobody whom it does not know can refuse it. */
+    /** Otherwise it would lead a second cluster, because it knows no peer that could reject it. */
     @Test
     void theFirstNodeOfAClusterThatHasGrownLearnsFromThoseWhoAskThatItsDataAreLost() {
         Hello member = n2(5, 3, 100, Wish.NOTHING, 4);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         try (LogLines log = new LogLines()) {
-            door.asked(member);
-            door.asked(member);
-            assertFalse(door.identity().isQuarantined(), "it may have a wrong address, and belong to another cluster");
+            admission.asked(member);
+            admission.asked(member);
+            assertFalse(
+                    admission.identity().isQuarantined(), "it may have a wrong address, and belong to another cluster");
             assertEquals(1, log.with("there are two clusters now").size(), "but somebody has to look");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
-        door.asked(n2(5, 3, 100, Wish.VOTER, 0));
-        assertFalse(door.identity().isQuarantined(), "it is about to join");
-        door.asked(member);
-        assertTrue(door.identity().isQuarantined());
-        assertTrue(String.valueOf(door.identity().rejectionReason()).contains("empty muster.data.dir"));
+        admission.asked(n2(5, 3, 100, Wish.VOTER, 0));
+        assertFalse(admission.identity().isQuarantined(), "it is about to join");
+        admission.asked(member);
+        assertTrue(admission.identity().isQuarantined());
+        assertTrue(String.valueOf(admission.identity().rejectionReason()).contains("empty muster.data.dir"));
         assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
-        door.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
-        assertTrue(door.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
+        admission.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
+        assertTrue(admission.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
     }
 
     private void standsAloneWithoutAName(NodeMetadata own, boolean disowned) {
@@ -54,7 +55,7 @@ class OnlyVoterTest extends AdmissionFixture {
         assertEquals(disowned ? new Input.Disowned(true) : null, fence(1).takeDisowned());
     }
 
-    /** Seed 4031639: n1 had the only vote once, was removed, and reads the log again from the start. */
+    /** n1 was once the only voter, was removed, and now replays the log from the start. */
     @Test
     void whoeverCameLaterIsNotMeantByTheConfigurationOfTheFounders() {
         standsAloneWithoutAName(NodeMetadata.fresh(7, false), false);

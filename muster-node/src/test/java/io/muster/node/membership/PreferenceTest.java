@@ -52,7 +52,7 @@ class PreferenceTest extends WithCluster {
     }
 
     @Test
-    void whereNobodyMayLeadTheReasonSaysSo() {
+    void readinessReportsThatNoNodeMayLead() {
         cluster = Cluster.of(directory, 3).with("muster.leadership.preference", "observer");
         cluster.startFirst(3);
         Await.until("it is noticed", () -> cluster.running().stream()

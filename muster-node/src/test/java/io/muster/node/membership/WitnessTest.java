@@ -43,7 +43,7 @@ class WitnessTest extends WithCluster {
         return witness;
     }
 
-    /** Waits until it is committed everywhere who the witness is, and nothing else is on its way. */
+    /** Waits until all nodes have committed the witness's role and no other change is pending. */
     private void awaitRoles() {
         List<Member.Role> wanted = List.of(Member.Role.VOTER, Member.Role.VOTER, Member.Role.WITNESS);
         Await.until("all know the witness", () -> {
@@ -61,7 +61,7 @@ class WitnessTest extends WithCluster {
     }
 
     @Test
-    void itVotesIsReadyAndHasNoState() {
+    void witnessVotesAndIsReadyWithoutState() {
         start();
         Cluster.Member witness = cluster.get(2);
         assertEquals(1, cluster.leader().write("one"));
@@ -91,7 +91,7 @@ class WitnessTest extends WithCluster {
     }
 
     @Test
-    void whatOnlyTheDeadLeaderAndTheWitnessHaveIsNotLost() {
+    void entryHeldOnlyByTheFailedLeaderAndTheWitnessSurvives() {
         start();
         Cluster.Member leader = cluster.leader();
         leader.write("one");
@@ -119,7 +119,7 @@ class WitnessTest extends WithCluster {
 
     /** Guards against: a witness without metadata mistakes its log for a state and never starts. */
     @Test
-    void itsLogBeginsLaterAndItComesBackWithoutItsData() throws IOException {
+    void witnessCompactsItsLogAndRecoversFromDataLoss() throws IOException {
         start();
         Cluster.Member leader = cluster.leader();
         for (int i = 0; i < 200; i++) {

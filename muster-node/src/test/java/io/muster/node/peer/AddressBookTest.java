@@ -61,7 +61,7 @@ class AddressBookTest {
     }
 
     @Test
-    void onlyAChangeIsHandedOut() {
+    void addressesAreReturnedOnlyAfterAChange() {
         assertEquals(Set.of(PeerAddress.of("n1", "h1", 1), PeerAddress.of("n2", "h2", 2), bare("h3")), changed());
         assertNull(book.takeChanged(now));
         book.identified(bare("h3"), hello("n3"));
@@ -80,13 +80,13 @@ class AddressBookTest {
     }
 
     @Test
-    void whoeverElseAnswersIsNoVoter() {
+    void nonMemberThatAnswersAProbeIsIgnored() {
         book.identified(bare("h3"), hello("stranger"));
         assertEquals(Set.of(PeerAddress.of("n1", "h1", 1), PeerAddress.of("n2", "h2", 2)), changed());
     }
 
     @Test
-    void addressesThatDiscoveryKnowsNoMoreAreForgottenHoweverOftenTheyChange() {
+    void addressesDroppedByDiscoveryAreForgotten() {
         for (int i = 0; i < 1_000; i++) {
             book.lookedUp(List.of(bare("pod-" + i)));
             book.refresh(key -> false);
@@ -97,7 +97,7 @@ class AddressBookTest {
     }
 
     @Test
-    void anAddressIsAskedAgainOnlyWhileNobodyThereIsAlive() {
+    void addressIsProbedAgainOnlyWhileItsNodeIsUnreachable() {
         book.identified(bare("h3"), hello("n3"));
         changed();
         book.refresh(key -> true);
@@ -107,7 +107,7 @@ class AddressBookTest {
     }
 
     @Test
-    void aNewMemberIsFoundWhereTheLogSaysAndOneThatIsGoneIsServedForAWhile() {
+    void newMemberUsesItsLoggedAddressAndRemovedMemberGetsAGracePeriod() {
         Membership three = InitialVoters.of(List.of("n1", "n2", "n3")).membership();
         Membership four = three.with(List.of(new Membership.Change(
                 NodeKey.of("n4"),

@@ -87,7 +87,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void ofTwoVotersTheOneThatJumpedLoses() {
+    void withTwoVotersTheClockThatJumpedIsOverruled() {
         ClockGuard guard = guard(2L);
         guard.note(2, now());
         run(guard, 1_000);

@@ -11,32 +11,32 @@ class LocalIdentityTest extends AdmissionFixture {
     @Test
     void aPeerWithAnOlderLogDoesNotQuarantineALearnerThatRestartedWithoutItsCommitIndex() {
         status = status(naming("n1", 1), 110, 0);
-        door.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
-        assertEquals(LocalIdentity.State.TRUSTED, door.identity().state());
+        admission.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
+        assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());
     }
 
     @Test
     void aLogThatNamesAnotherDirectoryDoesNotPreventQuarantine() {
         status = status(naming("n1", 7), 110, 0);
-        door.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
-        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+        admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
     void aRollbackQuarantinesWhateverTheLogSays() {
         status = status(naming("n1", 1), 110, 0);
-        door.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
-        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+        admission.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
+        assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
     void onlyACommittedConfigurationEndsTheQuarantine() {
-        door.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         status = status(naming("n1", 1), 110, 0);
-        door.tick(0);
-        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+        admission.tick(0);
+        assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
         status = status(naming("n1", 1), 110, 110);
-        door.tick(0);
-        assertEquals(LocalIdentity.State.TRUSTED, door.identity().state());
+        admission.tick(0);
+        assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());
     }
 }

@@ -39,7 +39,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void everythingComesBack() {
+    void allFieldsRoundTrip() {
         NodeMetadata full = new NodeMetadata(
                 -3,
                 7,
@@ -54,18 +54,18 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void asManyPeersFitAsAreRemembered() {
+    void maximumNumberOfPeersFitsIntoASlot() {
         NodeMetadata full = FRESH;
         for (long key = 1; key <= NodeMetadata.MET_MAX; key++) {
             full = full.meeting(key, new NodeMetadata.Met(key, key, key)).started(-key);
         }
-        assertEquals(NodeMetadata.LIVES_MAX, full.lives().size());
+        assertEquals(NodeMetadata.INCARNATIONS_MAX, full.incarnations().size());
         open().write(full);
         assertEquals(full, open().metadata());
     }
 
     @Test
-    void aDamagedPageGivesWayToTheOneBeforeAndTwoOfThemToANewDiary() {
+    void damagedSlotFallsBackToTheOtherAndTwoDamagedSlotsResetTheFile() {
         NodeMetadataFile file = open();
         file.write(FRESH.started(1));
         file.write(FRESH.started(1).started(2));
@@ -78,7 +78,7 @@ class NodeMetadataFileTest {
 
     /** Guards against: the only durable page is torn, and peers mistake the node for an old copy. */
     @Test
-    void aDurablePageOutlivesAFailedForceAndAPowerLossAtTheNextStart() {
+    void durableSlotSurvivesAFailedFsyncAndALaterPowerLoss() {
         NodeMetadata met = FRESH.started(1);
         for (int seed = 0; seed < 100; seed++) {
             CrashDevice disk = new CrashDevice();
@@ -92,14 +92,15 @@ class NodeMetadataFileTest {
             NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);
             disk.crashAfter(seed % 4);
             assertThrows(CrashDevice.Crash.class, () -> LongStream.range(2, 9)
-                    .forEach(life -> second.write(second.metadata().started(life))));
+                    .forEach(incarnation -> second.write(second.metadata().started(incarnation))));
             disk.restart(new SplittableRandom(seed), 4);
-            assertTrue(NodeMetadataFile.open(disk, FRESH).metadata().lives().contains(1L), "seed " + seed);
+            assertTrue(
+                    NodeMetadataFile.open(disk, FRESH).metadata().incarnations().contains(1L), "seed " + seed);
         }
     }
 
     @Test
-    void aDiaryWhoseMakerWasKilledOutlivesAPowerLoss() {
+    void fileWhoseCreationWasInterruptedSurvivesAPowerLoss() {
         CrashDevice disk = new CrashDevice();
         disk.failAt(CrashDevice.Op.FORCE_DIRECTORY);
         assertThrows(LogFailedException.class, () -> NodeMetadataFile.open(disk, FRESH));
@@ -110,7 +111,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void thePageThatAStartHasFoundIsThereAfterAPowerLoss() {
+    void metadataReadAtStartupSurvivesAPowerLoss() {
         CrashDevice disk = new CrashDevice();
         NodeMetadataFile first = NodeMetadataFile.open(disk, FRESH);
         disk.forgetOnFailedForce(true);
@@ -124,7 +125,7 @@ class NodeMetadataFileTest {
 
     /** Guards against: a full disk and a power loss leave a file that prevents every start. */
     @Test
-    void aFileThatIsTooShortIsMadeAnewWithWhatStandsInIt() throws IOException {
+    void truncatedFileIsRecreatedWithItsContent() throws IOException {
         open().write(FRESH.started(1));
         open().write(FRESH.started(1).started(2));
         try (FileChannel file = FileChannel.open(directory.resolve(NodeMetadataFile.NAME), StandardOpenOption.WRITE)) {
@@ -135,7 +136,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void aDiskThatRefusesIsNamedWithFileAndOffset() {
+    void writeFailureNamesTheFileAndOffset() {
         NodeMetadataFile file = open();
         Directories.wipe(directory);
         LogFailedException failed = assertThrows(LogFailedException.class, () -> file.write(FRESH.started(1)));

@@ -11,11 +11,11 @@ import io.muster.wire.NodeKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Somebody puts a backup of one node back (fault F13). */
+/** An operator restores an old copy of one node's data directory. */
 class OldCopyTest extends WithCluster {
-    /** Alone it comes to as many starts as the others know of; with a node that was away it would be a majority. */
+    /** In isolation the copy reaches the recorded start count, and could form a majority with a lagging node. */
     @Test
-    void aBackupThatHasStartedAloneElectsNobody() {
+    void oldCopyThatStartedInIsolationCannotHelpElectALeader() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();

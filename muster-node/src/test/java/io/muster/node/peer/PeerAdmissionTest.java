@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What n1 thinks of those who come to its door. */
+/** How n1 decides on the handshakes of its peers. */
 class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aMemberMayComeAgainAndMayBeRestarted() {
@@ -37,7 +37,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 9, 103));
     }
 
-    /** An address leads into another cluster of the same name: nobody there or here has lost anything. */
+    /** The start count matches, but the earlier incarnations do not. */
     @Test
     void anOldCopyThatHasStartedAloneIsFoundOut() {
         assertNull(answer(5, 2, 102));
@@ -52,53 +52,53 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aMemberOfAnotherClusterWithTheSameNamesIsNotTakenForOneThatHasLostItsData() {
         assertNull(answer(5, 1, 100));
-        long own = door.passport(0, null).data();
+        long own = admission.passport(0, null).data();
         assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Wish.NOTHING, 7, own + 1), false));
-        assertTrue(door.claims().all().isEmpty());
+        assertTrue(admission.claims().all().isEmpty());
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Wish.NOTHING, 0, own), false));
-        assertEquals(5, door.passport(N2, null).yourData());
-        assertEquals(0, door.passport(0, null).yourData());
-        door.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
-        assertFalse(door.identity().isQuarantined());
+        assertEquals(5, admission.passport(N2, null).yourData());
+        assertEquals(0, admission.passport(0, null).yourData());
+        admission.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
+        assertFalse(admission.identity().isQuarantined());
     }
 
     private void groups(Membership first, Membership second) {
         List<Status> both = List.of(status(first, 1, 1), status(second, 1, 1));
-        door.begin(() -> both, () -> both, () -> both, List::of);
+        admission.begin(() -> both, () -> both, () -> both, List::of);
     }
 
-    /** Each group has a leader of its own: the second one may not have been asked when the first takes a node in. */
+    /** Each group has its own leader, so one may admit the node before another was asked. */
     @Test
-    void whoeverIsMemberOfOneGroupOnlyAsksForTheOthers() {
+    void memberOfOnlyOneGroupAsksToJoinTheOthers() {
         groups(THREE, Membership.NONE);
-        assertTrue(door.joins());
-        assertEquals(Wish.VOTER, door.passport(0, null).wish());
+        assertTrue(admission.joins());
+        assertEquals(Wish.VOTER, admission.passport(0, null).wish());
         groups(THREE, THREE);
-        assertFalse(door.joins());
-        door.asked(n2(5, 1, 100, Wish.VOTER));
-        assertEquals(0, door.claims().all().size());
+        assertFalse(admission.joins());
+        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        assertEquals(0, admission.claims().all().size());
         groups(THREE, Membership.ofVoters(N1));
-        door.asked(n2(5, 1, 100, Wish.VOTER));
-        assertEquals(1, door.claims().all().size());
-        assertFalse(door.claims().all().iterator().next().lost());
+        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        assertEquals(1, admission.claims().all().size());
+        assertFalse(admission.claims().all().iterator().next().lost());
     }
 
     @Test
-    void itsWordCountsOnlyWhenItIsRememberedForGood() {
+    void peerMessagesCountOnlyAfterItsRecordIsDurable() {
         assertNull(answer(5, 1, 100));
-        assertFalse(door.peerRegistry().mayCount(N2));
-        assertTrue(door.peerRegistry().mayCount(NodeKey.of("n3")));
+        assertFalse(admission.peerRegistry().mayCount(N2));
+        assertTrue(admission.peerRegistry().mayCount(NodeKey.of("n3")));
         writeMetadata();
-        assertTrue(door.peerRegistry().mayCount(N2));
+        assertTrue(admission.peerRegistry().mayCount(N2));
         open(NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(2, false)));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "also after a restart of this node");
     }
 
     @Test
-    void otherDataAreLetInWhenACommittedConfigurationNamesThemAndNotBefore() {
+    void newDirectoryIsAcceptedOnlyAfterACommittedConfigurationRecordsIt() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101));
-        JoinRequests.Claim claim = door.claims().all().iterator().next();
+        JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertEquals(6, claim.data());
         assertTrue(claim.lost());
 
@@ -106,7 +106,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "it may still be cut off");
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
-        assertTrue(door.claims().all().isEmpty());
+        assertTrue(admission.claims().all().isEmpty());
         assertEquals(DisconnectReason.OTHER_DATA, answer(5, 2, 102), "the old data are the others now");
     }
 
@@ -125,25 +125,25 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertFalse(group.hears(vote));
         assertTrue(group.hears(new Message.VoteReply(1, NodeKey.of("n3"), N1, 5, false, 1, true)));
 
-        door.tick(0);
+        admission.tick(0);
         assertFalse(group.hears(vote));
         assertTrue(group.hears(new Message.Vote(1, N2, N1, 5, true, 1, new EntryId(8, 4), false)), "it holds entry 8");
-        // seed 300085: with the third one gone nobody could commit what these two hold, and so name n2 for good
+        // With the third node down, the readmission can be committed only if the vote of n2 already counts.
         status = status(naming(6), 8, 7);
-        door.tick(0);
+        admission.tick(0);
         assertTrue(group.hears(vote), "it stands in the log");
         status = status(THREE, 7, 7);
         assertFalse(group.hears(vote), "and has gone from it again");
         status = status(naming(6), 8, 8);
-        door.tick(0);
+        admission.tick(0);
         assertTrue(group.hears(vote));
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(5, 2, 102, Wish.NOTHING, 7), false), "the old data");
         assertNull(answer(6, 2, 102));
     }
 
-    /** Another group has taken n2 in again, and this one, which has begun here only now, has not. */
+    /** Another group has readmitted n2, but this newly started group has not. */
     @Test
-    void whoeverIsKnownInAGroupByLostDataDecidesNothingThere() {
+    void groupThatRecordsALostDirectoryIgnoresVotesOfThatMember() {
         Message vote = new Message.VoteReply(-5, N2, N1, 5, false, 1, true);
         IdentityFence late = fence(-5);
         status = status(naming(6), 3, 3);
@@ -157,7 +157,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertTrue(late.hears(vote));
     }
 
-    /** The reverse: n1 itself has lost its data, was taken in again elsewhere, and knows little of this group yet. */
+    /** Here n1 itself has lost its data, and only another group has readmitted it. */
     @Test
     void whoeverHasLostTheDataOfAGroupElectsNobodyThereUntilItIsTakenInAgain() {
         Message vote = new Message.Vote(-5, N1, N2, 5, true, 1, new EntryId(8, 4), false);
@@ -174,7 +174,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void aMemberThatWasNeverMetIsKnownByWhatTheLogSays() {
+    void firstHandshakeIsCheckedAgainstTheLog() {
         status = status(naming(6), 3, 3);
         assertEquals(DisconnectReason.OTHER_DATA, answer(7, 1, 100));
         assertNull(answer(6, 4, 100));
@@ -184,100 +184,104 @@ class PeerAdmissionTest extends AdmissionFixture {
     void aSecondProcessOfOneIdDoesNotTakeThePlaceOfTheFirst() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.DUPLICATE_ID, answer(n2(6, 1, 101, Wish.NOTHING), true));
-        assertTrue(door.claims().all().isEmpty());
+        assertTrue(admission.claims().all().isEmpty());
     }
 
-    /** Whoever mends its data counts the voters that run without it. */
+    /** Automatic repair uses this count to find out whether a majority runs. */
     @Test
     void whoAsksIsToldHowManyVoteUnlessThisNodeDoesNot() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
-        assertEquals(3, door.passport(0, asks).voters());
-        assertEquals(0, door.passport(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
+        assertEquals(3, admission.passport(0, asks).voters());
+        assertEquals(0, admission.passport(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
         Membership learns = THREE.with(
                 List.of(new Change(N1, Standing.LEARNER, MemberInfo.of("n1").encode())));
         status = status(learns.settled(), 3, 3);
-        assertEquals(0, door.passport(0, asks).voters());
+        assertEquals(0, admission.passport(0, asks).voters());
     }
 
     @Test
-    void whoeverSaysThatItHasLostDataIsBelieved() {
+    void peerThatReportsItsOwnDataLossIsQueuedForReadmission() {
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 100, Wish.AGAIN), false));
-        assertEquals(1, door.claims().all().size());
+        assertEquals(1, admission.claims().all().size());
     }
 
-    /** Seeds 42 and 78 of members that are replaced: it was neither a member that had lost data nor a new one. */
+    /** Guards against: the node counts neither as a member to readmit nor as a new one. */
     @Test
-    void aRemovedNodeThatComesAnewIsTakenInWhomeverItHasMetFirst() {
-        door.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
+    void removedNodeWithAnEmptyDirectoryMayRejoinEvenIfQuarantined() {
+        admission.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
         assertEquals(
-                0, door.claims().all().size(), "a member is refused when it connects, and claims its place by that");
+                0,
+                admission.claims().all().size(),
+                "a member is refused when it connects, and claims its place by that");
         status = status(Membership.ofVoters(N1), 1, 1);
-        door.asked(n2(6, 1, 100, Wish.AGAIN));
-        assertEquals(0, door.claims().all().size(), "it was removed, and still has what it had then");
-        door.asked(n2(6, 1, 100, Wish.LEARNER_ANEW));
-        assertFalse(door.claims().all().iterator().next().votes());
-        door.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
-        JoinRequests.Claim claim = door.claims().all().iterator().next();
+        admission.asked(n2(6, 1, 100, Wish.AGAIN));
+        assertEquals(0, admission.claims().all().size(), "it was removed, and still has what it had then");
+        admission.asked(n2(6, 1, 100, Wish.LEARNER_ANEW));
+        assertFalse(admission.claims().all().iterator().next().votes());
+        admission.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
+        JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertFalse(claim.lost());
         assertTrue(claim.votes());
     }
 
-    /** Seed 396 of those: a leader had not heard that it was no member of another group any more, and of who was. */
+    /** A leader that was removed from another group has a stale configuration of that group. */
     @Test
-    void whoeverJoinsIsTakenInWhereItIsNoMemberThoughAnotherGroupKnowsItByOtherData() {
+    void joiningNodeIsAdmittedAlthoughAnotherGroupRecordsItsOldDirectory() {
         assertNull(answer(5, 1, 100));
         groups(THREE, Membership.ofVoters(N1));
-        door.asked(n2(6, 1, 101, Wish.VOTER));
-        JoinRequests.Claim claim = door.claims().all().iterator().next();
+        admission.asked(n2(6, 1, 101, Wish.VOTER));
+        JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertTrue(claim.lost() && claim.joins());
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.AGAIN), false));
-        assertFalse(door.claims().all().iterator().next().joins(), "it was removed there, and keeps what it had");
+        assertFalse(admission.claims().all().iterator().next().joins(), "it was removed there, and keeps what it had");
     }
 
-    /** Seed 238 of those: it had a vote, could not know that, and without it there was no majority. */
+    /** Guards against: a promoted node still withholds a vote that the majority needs. */
     @Test
-    void whoeverDoesNotKnowYetThatItWasTakenInIsAstray() {
-        assertFalse(door.peerRegistry().isQuarantined(N2));
+    void peerCountsAsQuarantinedUntilItKnowsOfItsReadmission() {
+        assertFalse(admission.peerRegistry().isQuarantined(N2));
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
-        assertTrue(door.peerRegistry().isQuarantined(N2));
+        assertTrue(admission.peerRegistry().isQuarantined(N2));
         assertNull(answer(n2(6, 1, 100, Wish.NOTHING), false));
-        assertFalse(door.peerRegistry().isQuarantined(N2));
+        assertFalse(admission.peerRegistry().isQuarantined(N2));
     }
 
     @Test
-    void aVoterThatLacksWhatItHadAcknowledgedMustComeWithOtherData() {
+    void voterThatLostAcknowledgedEntriesNeedsANewDirectoryId() {
         assertNull(answer(5, 1, 100));
-        door.peerRegistry().distrust(N2);
+        admission.peerRegistry().distrust(N2);
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 1, 100));
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 2, 101));
     }
 
     /** Guards against: a member with an old configuration quarantines a readmitted node, and the quorum is lost. */
     @Test
-    void aNodeThatIsRefusedForItsDataIsSilentUntilTheyAreNamed() {
+    void rejectedNodeStaysQuarantinedUntilItsDirectoryIsRecorded() {
         long before = metadata.now().data();
-        door.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
-        assertFalse(door.identity().isQuarantined());
-        door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.identity().isQuarantined());
-        assertTrue(door.identity().takeAnnouncement());
-        assertFalse(door.identity().takeAnnouncement());
+        admission.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
+        assertFalse(admission.identity().isQuarantined());
+        admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        assertTrue(admission.identity().isQuarantined());
+        assertTrue(admission.identity().takeAnnouncement());
+        assertFalse(admission.identity().takeAnnouncement());
         long after = metadata.now().data();
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
-        door.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
+        admission.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
         assertEquals(after, metadata.now().data());
-        assertEquals(Wish.AGAIN, door.passport(0, null).wish());
+        assertEquals(Wish.AGAIN, admission.passport(0, null).wish());
 
         Membership named = THREE.with(List.of(new Change(
                 N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
         status = status(named, 3, 3);
-        door.tick(0);
-        assertFalse(door.identity().isQuarantined());
-        assertNull(door.identity().rejectionReason());
+        admission.tick(0);
+        assertFalse(admission.identity().isQuarantined());
+        assertNull(admission.identity().rejectionReason());
         status = status(named, 3, 0);
         assertEquals(
-                3, door.passport(0, null).namedAt(), "a log that was just opened may not know that this is committed");
+                3,
+                admission.passport(0, null).namedAt(),
+                "a log that was just opened may not know that this is committed");
         writeMetadata();
         assertEquals(
                 metadata.now(),
@@ -286,79 +290,80 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void whoeverAsksToBeTakenInIsRememberedForAWhile() {
+    void joinRequestIsKeptUntilItExpires() {
         Hello stranger = Objects.requireNonNull(n2(5, 1, 100, Wish.VOTER));
         status = status(Membership.ofVoters(N1), 1, 1);
-        door.asked(stranger);
-        JoinRequests.Claim claim = door.claims().all().iterator().next();
+        admission.asked(stranger);
+        JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertFalse(claim.lost());
         assertTrue(claim.votes());
         assertEquals("h2:2", claim.address());
-        door.tick(claim.at() + 11_000_000_000L);
-        assertTrue(door.claims().all().isEmpty());
+        admission.tick(claim.at() + 11_000_000_000L);
+        assertTrue(admission.claims().all().isEmpty());
     }
 
-    /** Seed 32185 of those: a node was removed seconds after it had joined, and its old wish brought it back. */
+    /** Guards against: an old join request undoes a removal shortly after the join. */
     @Test
     void aWishThatWasGrantedIsForgottenSoThatItUndoesNoRemoval() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        door.asked(n2(5, 1, 100, Wish.VOTER));
-        door.tick(1);
-        assertEquals(1, door.claims().all().size());
+        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        admission.tick(1);
+        assertEquals(1, admission.claims().all().size());
         status = status(naming(5), 3, 2);
-        door.tick(1);
-        assertEquals(1, door.claims().all().size(), "that is not committed");
+        admission.tick(1);
+        assertEquals(1, admission.claims().all().size(), "that is not committed");
         status = status(naming(5), 3, 3);
-        door.tick(1);
-        assertTrue(door.claims().all().isEmpty());
+        admission.tick(1);
+        assertTrue(admission.claims().all().isEmpty());
     }
 
-    /** It was refused for other data, which is a wish as well; then it was stopped and removed, and that undid it. */
+    /** A rejected directory also counts as a request, which must not undo a later removal. */
     @Test
-    void whoeverWasRemovedIsNotTakenInAgainForWhatItWantedBefore() {
+    void removalDropsThePendingJoinRequest() {
         assertNull(answer(5, 1, 100));
-        door.asked(n2(6, 1, 101, Wish.VOTER));
-        assertEquals(1, door.claims().all().size());
-        door.claims().left(THREE, Membership.ofVoters(N1, N2));
-        assertEquals(1, door.claims().all().size(), "somebody else has left");
-        door.claims().left(THREE, Membership.ofVoters(N1));
-        assertTrue(door.claims().all().isEmpty());
+        admission.asked(n2(6, 1, 101, Wish.VOTER));
+        assertEquals(1, admission.claims().all().size());
+        admission.claims().left(THREE, Membership.ofVoters(N1, N2));
+        assertEquals(1, admission.claims().all().size(), "somebody else has left");
+        admission.claims().left(THREE, Membership.ofVoters(N1));
+        assertTrue(admission.claims().all().isEmpty());
     }
 
-    /** Seed 31040 of those: the removed node did not know that it was, and silenced one that had just joined. */
+    /** Guards against: a node that is unaware of its removal quarantines one that has just joined. */
     @Test
     void whoeverIsNoMemberAnyMoreSilencesNobody() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.identity().isQuarantined());
-        assertNull(door.identity().rejectionReason());
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
-        assertTrue(door.identity().isQuarantined(), "who is not known by name is one of the configured addresses");
+        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertFalse(admission.identity().isQuarantined());
+        assertNull(admission.identity().rejectionReason());
+        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
+        assertTrue(admission.identity().isQuarantined(), "who is not known by name is one of the configured addresses");
     }
 
     /** Guards against: a new voter accepts a removed node's rejection and never votes again. */
     @Test
-    void whoeverIsAMemberOnlyInThePastOfAGroupThatCatchesUpSilencesNobody() {
+    void memberOfAnOutdatedConfigurationCannotQuarantineThisNode() {
         Membership named = naming("n1", metadata.now().data());
         Membership without =
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
         groups(without, naming("n1", 77));
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.identity().isQuarantined());
+        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertFalse(admission.identity().isQuarantined());
         groups(without, THREE);
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.identity().isQuarantined(), "a founder votes with that member, though it is not named there");
+        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertTrue(
+                admission.identity().isQuarantined(), "a founder votes with that member, though it is not named there");
     }
 
     @Test
-    void aFounderThatNoGroupNamesBelievesAMemberOfAnyOfThem() {
+    void initialVoterWithoutARecordedDirectoryAcceptsRejectionFromAnyMember() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.identity().isQuarantined());
+        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertTrue(admission.identity().isQuarantined());
     }
 
     @Test
-    void theFoundersOfAGroupHaveASayOverWhoeverHasJoinedOnlyIfItVotesWithThem() {
+    void firstConfigurationCountsForAJoinedNodeOnlyOnceItIsResident() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
@@ -370,27 +375,27 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** A backup may be older than all members that are left. */
     @Test
-    void aNodeThatHasGoneBackInTimeBelievesItWhoeverSaysSo() {
+    void rollbackReportFromAnyPeerCausesQuarantine() {
         status = status(Membership.ofVoters(N1), 1, 1);
         long before = metadata.now().data();
-        door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.identity().isQuarantined());
+        admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        assertTrue(admission.identity().isQuarantined());
         assertNotEquals(before, metadata.now().data());
     }
 
-    /** The log named it by its old data again before it could connect, and so on for ever. */
+    /** Guards against: the log reverts to the old id before the node connects, in an endless cycle. */
     @Test
     void whoeverKeepsNothingStaysNamedByTheDataWithWhichItWasTakenInAgain() {
         open(NodeMetadataFile.inMemory(NodeMetadata.fresh(1, false)));
         assertNull(answer(5, 0, 100));
-        assertEquals(5, door.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");
+        assertEquals(5, admission.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 0, 101));
-        assertEquals(6, door.completed(N2, MemberInfo.of("n2").withData(6)).data());
+        assertEquals(6, admission.completed(N2, MemberInfo.of("n2").withData(6)).data());
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 0, 101));
     }
 
-    /** Seed 5207831: its own log did not know yet what was committed, so a node that was behind silenced it. */
+    /** Guards against: a lagging peer quarantines a voter that does not know its commit index yet. */
     @Test
     void whoeverHasItsVoteIsNamedForGood() {
         Membership votes = THREE.with(List.of(
@@ -398,7 +403,7 @@ class PeerAdmissionTest extends AdmissionFixture {
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));
         assertNull(answer(5, 1, 100));
         status = status(votes, 3, 0);
-        assertEquals(2, door.passport(0, null).namedAt());
+        assertEquals(2, admission.passport(0, null).namedAt());
         assertNull(answer(6, 1, 101));
     }
 }

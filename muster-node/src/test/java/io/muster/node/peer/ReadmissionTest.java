@@ -33,13 +33,13 @@ class ReadmissionTest extends WithCluster {
         cluster.converge();
     }
 
-    /** The place of a node that does not lead. */
+    /** Returns the index of a follower. */
     private int follower() {
         return cluster.indexOf(cluster.others(cluster.leader()).get(0));
     }
 
     @Test
-    void aWipedNodeIsTakenInAgainWithoutAnybodysHelp() {
+    void wipedNodeIsReadmittedAutomatically() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();
@@ -81,7 +81,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void aNodeWithABackupOfItsDataIsNoticedAndTakenInAgain() {
+    void nodeRestoredFromAnOldCopyIsDetectedAndReadmitted() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();
@@ -95,7 +95,7 @@ class ReadmissionTest extends WithCluster {
         cluster.stop(old);
         Directories.wipe(cluster.data(old));
         Directories.copy(backup, cluster.data(old));
-        // with one node less nobody can take it in again before this test has looked
+        // With another node stopped, no readmission can happen before the test has seen the quarantine.
         int third = 3 - old - cluster.indexOf(cluster.leader());
         cluster.stop(third);
 
@@ -114,7 +114,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void aNodeThatHasLostTheLogOfItsApplicationAndNotItsSnapshotsIsTakenInAgain() {
+    void nodeThatLostItsCustomLogButKeptItsSnapshotsIsReadmitted() {
         cluster = Cluster.of(directory, 3).with("muster.snapshot.entries", "40");
         cluster.storage = new SegmentsApart();
         cluster.startFirst(3);
@@ -130,9 +130,9 @@ class ReadmissionTest extends WithCluster {
         assertTrue(cluster.get(lost).status().term() > 1);
     }
 
-    /** Its log is empty, and nothing is lost; its name comes before that of the default group. */
+    /** The new group has an empty log, and its name sorts before that of the default group. */
     @Test
-    void aGroupThatANewReleaseBringsIsNotTakenForLostData() {
+    void newStaticGroupIsNotMistakenForDataLoss() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.awaitContact();
@@ -152,7 +152,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void nodesThatKeepNothingComeBackOneByOne() {
+    void inMemoryNodesSurviveARollingRestart() {
         cluster = Cluster.of(directory, 3).with("muster.data.dir", "memory:");
         cluster.startFirst(3);
         cluster.leader().write("one");
@@ -165,7 +165,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void twoNodesThatKeepNothingGoOnWithWhatOneOfThemHas() {
+    void twoInMemoryNodesKeepTheStateWhenOneRestarts() {
         cluster = Cluster.of(directory, 2).with("muster.data.dir", "memory:");
         cluster.start(0);
         cluster.start(1);

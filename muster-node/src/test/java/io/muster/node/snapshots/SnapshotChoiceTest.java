@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotChoiceTest extends WithCluster {
     private static final String APART = "states";
 
-    /** They lie in a directory of their own, where the node knows nothing of them. */
+    /** A custom storage that keeps snapshots in a separate directory. */
     private static final class SnapshotsApart implements Storage {
         @Override
         public Optional<SnapshotStore> snapshots(LogOwner owner, Path directory) {
@@ -40,7 +40,7 @@ class SnapshotChoiceTest extends WithCluster {
         }
     }
 
-    /** A node that has stopped, and whose log begins behind a snapshot. */
+    /** Runs a node until its log is compacted, stops it, and returns the written lines. */
     private List<String> run() {
         return run(new SnapshotsApart());
     }
@@ -62,7 +62,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void theSnapshotsThatAreBroughtAreTakenAndReadAgain() {
+    void customSnapshotStoreIsWrittenAndRestored() {
         List<String> lines = run();
         Path data = cluster.data(0);
         assertTrue(Files.exists(data.resolve(APART + "/snap")) && Files.exists(data.resolve("log")));
@@ -76,9 +76,9 @@ class SnapshotChoiceTest extends WithCluster {
         assertEquals(lines, cluster.start(0).read());
     }
 
-    /** The log begins behind them: it would be taken for damaged, and put aside. */
+    /** Otherwise the compacted log would count as damaged and be moved aside. */
     @Test
-    void whoeverForgetsToBringThemIsToldSoAndLosesNothing() {
+    void missingCustomSnapshotStoreFailsTheStartWithoutDataLoss() {
         List<String> lines = run();
         Storage own = cluster.storage;
         cluster.storage = Storage.STANDARD;
@@ -103,7 +103,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void theirDamageIsFoundAndLeftToWhoeverKeepsThem() throws IOException {
+    void damageInACustomSnapshotStoreIsReportedButNotRepaired() throws IOException {
         run();
         Path data = cluster.data(0);
         Finding unnamed = DataDirectory.at(data).verify().getFirst();
@@ -125,7 +125,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void thoseOfSomebodyElseAreRefusedWithTheirOwnWords() {
+    void customSnapshotStoreOfAnotherNodeIsRefusedWithItsMessage() {
         cluster = Cluster.of(directory, 1);
         cluster.storage = new Storage() {
             @Override

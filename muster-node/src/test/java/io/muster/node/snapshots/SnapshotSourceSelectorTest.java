@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who gives a snapshot: a follower if one can, the leader if none does. */
+/** A snapshot comes from a follower if possible, and otherwise from the leader. */
 @Timeout(60)
 @Tag("deep")
 class SnapshotSourceSelectorTest extends SnapshotWorkers {
@@ -37,16 +37,16 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         return asked.stream().filter(sent -> sent.to() == node.key).count();
     }
 
-    private void wipe(long life) {
+    private void wipe(long incarnation) {
         follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
-        follower.restart(life);
-        follower.news.clear();
+        follower.restart(incarnation);
+        follower.reports.clear();
         asked.clear();
         carried = 0;
     }
 
     @Test
-    void aFollowerThatCoversWhatIsOfferedGivesItsOwn() {
+    void followerWithARecentEnoughSnapshotIsTheSource() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         Snapshots.take(third.store, 1, 170, BYTES);
@@ -62,7 +62,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void theLeaderGivesItIfNobodyElseCan() {
+    void leaderIsTheSourceIfNoFollowerHasASnapshot() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 99, BYTES);
         follower.offer(leader, 1, mark, other, third);
@@ -76,7 +76,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         assertEquals(1, questionsTo(third));
     }
 
-    /** Behind an older one the log of the leader may have a gap. */
+    /** An older snapshot could leave a gap before the leader's log. */
     @Test
     void anAnswerThatCoversLessIsNoAnswer() {
         Snapshots.take(leader.store, 1, 100, BYTES);
@@ -95,7 +95,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void aBuildThatDoesNotKnowTheQuestionHasNoSuchSnapshot() {
+    void searchRequestMatchesNoSnapshotInAnOlderRelease() {
         Snapshots.take(other.store, 1, 100, BYTES);
         Call.SnapshotAsk ask = Call.SnapshotAsk.newest(1, 5, 100);
         assertEquals(new EntryId(100, 0), ask.last());
@@ -103,7 +103,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void whicheverFollowerIsLostAtAnyPieceTheNextOneGivesTheRestOfTheSame() {
+    void downloadResumesFromTheNextFollowerAfterAFailureAtAnyChunk() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 150, BYTES);
         Snapshots.take(third.store, 1, 150, BYTES);
@@ -121,7 +121,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void whicheverFollowerIsLostAtAnyPieceAnotherSnapshotIsFetchedFromTheBeginning() {
+    void downloadRestartsIfTheNextSourceHasADifferentSnapshot() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 150, BYTES);
         Snapshots.take(third.store, 1, 140, BYTES);
@@ -138,7 +138,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void theSameEntryInOtherBytesIsFetchedFromTheBeginning() {
+    void downloadRestartsIfTheNextFollowerEncodesTheSnapshotDifferently() {
         byte[] content = Snapshots.content(9, BYTES - 300);
         try (SnapshotWriter writer = third.store.write(1, mark)) {
             writer.write(content, 0, content.length);
@@ -148,13 +148,13 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         loses = sent -> sent.from() == other.key && carried >= 5 * Snapshots.CHUNK;
         follower.offer(leader, 1, mark, other, third);
         run(6_000);
-        assertEquals(List.of("fetched 1/100"), follower.news);
+        assertEquals(List.of("fetched 1/100"), follower.reports);
         assertArrayEquals(content, Snapshots.read(follower.store, 1, mark));
     }
 
     /** Guards against: each unreachable member delays the request to the leader by five seconds. */
     @Test
-    void oneThatKeepsItWaitingIsLeftAloneForAMinuteInAllGroups() {
+    void unresponsiveFollowerIsSkippedForAMinuteInAllGroups() {
         for (int group = 1; group <= 5; group++) {
             Snapshots.take(leader.store, group, 100, 500);
             Snapshots.take(other.store, group, 100, 500);
@@ -162,23 +162,23 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         }
         loses = sent -> noted(sent) || sent.from() == other.key;
         run(490);
-        assertEquals(List.of(), follower.news);
+        assertEquals(List.of(), follower.reports);
         for (int i = 0; i < 5; i++) {
             run(20);
         }
-        assertEquals(5, follower.news.size(), "one time of patience for all groups");
+        assertEquals(5, follower.reports.size(), "one time of patience for all groups");
         assertEquals(1, questionsTo(other));
         run(60_000);
         loses = this::noted;
         Snapshots.take(other.store, 1, 200, 500);
         follower.offer(leader, 1, Snapshots.mark(200), other);
         run(100);
-        assertEquals("fetched 1/200", follower.news.getLast());
+        assertEquals("fetched 1/200", follower.reports.getLast());
     }
 
-    /** A piece now and then is no silence, and would take for ever. */
+    /** Occasional chunks avoid the timeout, but the download would take too long. */
     @Test
-    void aSlowOneMakesRoomForTheNext() {
+    void slowFollowerIsReplacedByTheNextSource() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         long[] next = {now};
@@ -196,21 +196,20 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         assertTrue(questionsTo(leader) >= 15, asked::toString);
     }
 
-    /** Who asks rarely must not take that for the fault of the other side. */
     @Test
-    void aSlowPaceIsNoReasonToLeaveAFollower() {
+    void throttlingDoesNotMakeAFollowerCountAsSlow() {
         Snapshots.take(leader.store, 1, 100, 1000);
         Snapshots.take(other.store, 1, 100, 1000);
         Pace rare = new Pace(Snapshots.CHUNK, 4, 10, 5_000 * MILLI);
         follower.snapshotWorker = new SnapshotWorker(follower.store, rare, 77L << 32, follower);
         follower.offer(leader, 1, mark, other);
         run(200_000);
-        assertEquals(List.of("fetched 1/100"), follower.news);
+        assertEquals(List.of("fetched 1/100"), follower.reports);
         assertEquals(0, questionsTo(leader));
     }
 
     @Test
-    void aFollowerFeedsOneAtATimeAndNobodyWhileItIsFedItself() {
+    void followerServesOnePeerAtATimeAndNoneWhileItFetches() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         Snapshots.take(other.store, 2, 100, BYTES);
@@ -220,7 +219,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         run(1000);
         assertFetched(mark);
         run(1000);
-        assertEquals(List.of("fetched 1/100"), third.news);
+        assertEquals(List.of("fetched 1/100"), third.reports);
         assertEquals(
                 List.of(leader.key),
                 asked.stream()
@@ -241,6 +240,6 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         follower.snapshotWorker.tasks().offer(new SnapshotTask.Forget(1));
         follower.offer(leader, 2, mark);
         run(1000);
-        assertEquals(List.of("fetched 2/100"), follower.news);
+        assertEquals(List.of("fetched 2/100"), follower.reports);
     }
 }

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A courier with a disk of its own, and a note of all that it said. */
+/** A snapshot worker with its own disk and a record of its reports. */
 final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
     /** A call on its way. */
     record Sent(long from, long to, Call call) {}
 
     final long key;
     final CrashDevice disk = new CrashDevice();
-    final List<String> news = new ArrayList<>();
+    final List<String> reports = new ArrayList<>();
     private final Pace pace;
     private final Consumer<Sent> wire;
     SnapshotStore store;
@@ -34,7 +34,7 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
         this.snapshotWorker = new SnapshotWorker(store, pace, key << 32, this);
     }
 
-    /** Another process on the same disk. */
+    /** Simulates a restart on the same disk. */
     void restart(long seed) {
         store = Snapshots.open(disk);
         snapshotWorker = new SnapshotWorker(store, pace, seed << 32, this);
@@ -63,26 +63,26 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
 
     @Override
     public void taken(int group, SnapshotMark mark, long retain) {
-        news.add("taken " + group + "/" + mark.last().index());
+        reports.add("taken " + group + "/" + mark.last().index());
     }
 
     @Override
     public void fetched(int group, SnapshotMark mark) {
-        news.add("fetched " + group + "/" + mark.last().index());
+        reports.add("fetched " + group + "/" + mark.last().index());
     }
 
     @Override
     public void present(int group, SnapshotMark mark) {
-        news.add("fetched " + group + "/" + mark.last().index());
+        reports.add("fetched " + group + "/" + mark.last().index());
     }
 
     @Override
     public void failed(int group, SnapshotMark mark, String why) {
-        news.add("failed " + group + "/" + mark.last().index() + ": " + why);
+        reports.add("failed " + group + "/" + mark.last().index() + ": " + why);
     }
 
     @Override
     public void unreadable(int group, RuntimeException why) {
-        news.add("unreadable " + group + ": " + why.getMessage());
+        reports.add("unreadable " + group + ": " + why.getMessage());
     }
 }

@@ -36,17 +36,17 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         Call.SnapshotAsk ask = new Call.SnapshotAsk(1, follower.key << 32 | 1, mark.last(), 0, 100);
         leader.receive(new SnapshotWorkerNode.Sent(2, 1, ask));
         run(70_000);
-        assertEquals(1, follower.news.size(), "told once, although a piece came late");
+        assertEquals(1, follower.reports.size(), "told once, although a piece came late");
         assertTrue(follower.snapshotWorker.pieces().isEmpty());
     }
 
     @Test
-    void aTransferThatStopsAtAnyPieceGoesOnThere() {
+    void interruptedTransferResumesAtAnyChunk() {
         for (int pieces = 0; pieces <= 20; pieces++) {
             for (SnapshotWorkerNode restarting : List.of(leader, follower)) {
                 follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
                 follower.restart(100 + pieces);
-                follower.news.clear();
+                follower.reports.clear();
                 carried = 0;
                 Snapshots.take(leader.store, 1, 100, BYTES);
                 follower.offer(leader, 1, mark);
@@ -69,7 +69,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void everyLostCallIsMadeUpFor() {
+    void transferSurvivesTheLossOfAnyMessage() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         for (int lost = 0; lost < 42; lost++) {
             follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
@@ -83,7 +83,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void whatIsBeingFetchedStaysAlthoughNewerOnesAreTaken() {
+    void snapshotBeingFetchedIsKeptWhenNewerOnesAreTaken() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         run(1);
@@ -100,7 +100,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         assertEquals(List.of(Snapshots.mark(200)), leader.store.marks(1), "nobody needs the old one any more");
     }
 
-    /** Another leader had the entries that were missing, and then a snapshot of this node's own was due. */
+    /** Another leader has supplied the missing entries, and the node has then taken its own snapshot. */
     @Test
     void whoeverGetsFurtherByItselfFetchesNoMore() {
         Snapshots.take(leader.store, 1, 100, BYTES);
@@ -113,14 +113,14 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         run(1000);
         assertEquals(List.of(own), follower.store.marks(1));
         run(10_000);
-        assertEquals(List.of("taken 1/200"), follower.news);
+        assertEquals(List.of("taken 1/200"), follower.reports);
         follower.offer(leader, 1, mark);
         run(10);
-        assertEquals(List.of("taken 1/200", "fetched 1/200"), follower.news, "what is here does as well");
+        assertEquals(List.of("taken 1/200", "fetched 1/200"), follower.reports, "what is here does as well");
     }
 
     @Test
-    void whatIsGoneIsReplacedByWhatWasOfferedLast() {
+    void deletedSnapshotIsReplacedByTheLatestOffer() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 5 * Snapshots.CHUNK;
@@ -134,15 +134,15 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void whatIsGoneWithoutAnotherOfferEndsWithAReason() {
+    void fetchOfADeletedSnapshotFailsWithoutAnotherOffer() {
         follower.offer(leader, 1, mark);
         run(1000);
-        assertEquals(List.of("failed 1/100: the node that offered it does not have it any more"), follower.news);
+        assertEquals(List.of("failed 1/100: the node that offered it does not have it any more"), follower.reports);
         assertEquals(List.of(), follower.disk.list("snap"));
     }
 
     @Test
-    void anotherNodeThatHasTheSameSnapshotGivesTheRest() {
+    void downloadResumesFromAnotherNodeWithTheSameSnapshot() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
@@ -156,13 +156,13 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void whoeverIsLostAtAnyPieceIsReplacedByAnotherThatHasTheSame() {
+    void sourceCanBeReplacedAtAnyChunk() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         for (int pieces = 0; pieces <= 20; pieces++) {
             follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
             follower.restart(300 + pieces);
-            follower.news.clear();
+            follower.reports.clear();
             carried = 0;
             long most = (long) pieces * Snapshots.CHUNK;
             loses = sent -> sent.from() == leader.key && carried >= most;
@@ -176,7 +176,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void anotherNodeThatDoesNotHaveItGivesItsOwn() {
+    void newSourceWithoutTheSameSnapshotSendsItsOwn() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 200, BYTES);
         follower.offer(leader, 1, mark);
@@ -188,7 +188,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void theSameStateInOtherBytesIsFetchedFromTheBeginning() {
+    void downloadRestartsIfTheNewSourceEncodesTheStateDifferently() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         byte[] content = Snapshots.content(9, BYTES - 300);
         try (SnapshotWriter writer = other.store.write(1, mark)) {
@@ -200,17 +200,17 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         loses = sent -> sent.from() == leader.key;
         follower.offer(other, 1, mark);
         run(10_000);
-        assertEquals(List.of("fetched 1/100"), follower.news);
+        assertEquals(List.of("fetched 1/100"), follower.reports);
         assertArrayEquals(content, Snapshots.read(follower.store, 1, mark));
     }
 
     @Test
-    void aSilentNodeEndsTheFetchAndTheNextOfferGoesOnWithIt() {
+    void unresponsiveSourceFailsTheFetchAndTheNextOfferResumesIt() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 10 * Snapshots.CHUNK;
         run(40_000);
-        assertEquals(List.of("failed 1/100: the node that offered it does not answer"), follower.news);
+        assertEquals(List.of("failed 1/100: the node that offered it does not answer"), follower.reports);
         loses = sent -> false;
         follower.offer(leader, 1, mark);
         run(1000);
@@ -219,36 +219,38 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void groupsWaitForEachOther() {
+    void groupsFetchTheirSnapshotsOneAtATime() {
         for (int group = 1; group <= 30; group++) {
             Snapshots.take(leader.store, group, group, 500);
             follower.offer(leader, group, Snapshots.mark(group));
         }
         int most = 0;
-        while (follower.news.size() < 30) {
+        while (follower.reports.size() < 30) {
             run(1);
             most = Math.max(most, wire.size());
         }
         assertTrue(most <= PACE.window(), most + " calls on their way at a time");
         for (int group = 1; group <= 30; group++) {
-            assertEquals("fetched " + group + "/" + group, follower.news.get(group - 1));
+            assertEquals("fetched " + group + "/" + group, follower.reports.get(group - 1));
         }
     }
 
     @Test
-    void aDamagedSnapshotIsNotGivenAway() {
+    void damagedSnapshotIsNotServed() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         String name = "snap/" + leader.disk.list("snap").getFirst();
         leader.disk.bytes(name)[700] ^= 1;
         follower.offer(leader, 1, mark);
         run(1000);
-        assertEquals(List.of("failed 1/100: the node that offered it does not have it any more"), follower.news);
-        assertEquals(1, leader.news.size());
-        assertTrue(leader.news.getFirst().startsWith("unreadable 1: " + name + " at offset "), leader.news::toString);
+        assertEquals(List.of("failed 1/100: the node that offered it does not have it any more"), follower.reports);
+        assertEquals(1, leader.reports.size());
+        assertTrue(
+                leader.reports.getFirst().startsWith("unreadable 1: " + name + " at offset "),
+                leader.reports::toString);
     }
 
     @Test
-    void aDiskThatRefusesToReadForAWhileCostsNoProgress() {
+    void transientReadFailureKeepsThePartialDownload() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 10 * Snapshots.CHUNK;
@@ -257,8 +259,8 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         leader.disk.lose("snap/" + leader.disk.list("snap").getFirst());
         loses = sent -> false;
         run(6_000);
-        assertTrue(leader.news.getFirst().startsWith("unreadable 1: "), leader.news::toString);
-        assertEquals(List.of(), follower.news);
+        assertTrue(leader.reports.getFirst().startsWith("unreadable 1: "), leader.reports::toString);
+        assertEquals(List.of(), follower.reports);
         Snapshots.take(leader.store, 1, 100, BYTES);
         run(10_000);
         assertFetched(mark);
@@ -272,8 +274,8 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         follower.offer(leader, 1, mark);
         run(1000);
         assertTrue(
-                follower.news.getLast().contains("the snapshot needs 2030 bytes and 2029 are left"),
-                follower.news::toString);
+                follower.reports.getLast().contains("the snapshot needs 2030 bytes and 2029 are left"),
+                follower.reports::toString);
         follower.disk.room(BYTES);
         follower.offer(leader, 1, mark);
         run(1000);
@@ -281,12 +283,12 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void anyOtherRefusalOfTheDiskEndsTheCourier() {
+    void diskFailureOtherThanNoSpaceHaltsTheWorker() {
         Snapshots.take(leader.store, 1, 100, BYTES);
-        int lives = 10;
+        int incarnations = 10;
         for (CrashDevice.Op refused : CrashDevice.Op.values()) {
-            if (refused != CrashDevice.Op.DELETE) { // what cannot be deleted costs room and nothing else
-                follower.restart(++lives);
+            if (refused != CrashDevice.Op.DELETE) { // A failed deletion only wastes space.
+                follower.restart(++incarnations);
                 follower.disk.failWith((op, name) -> {
                     if (op == refused) {
                         throw CrashDevice.refusal("no " + op);
@@ -305,7 +307,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         assertEquals(mark, follower.store.marks(1).getFirst());
     }
 
-    /** Seed 4459: a full disk is borne, but not what the same disk refuses afterwards. */
+    /** A full disk is tolerated, but an I/O failure that follows it is not. */
     @Test
     void aFullDiskThatRefusesToForgetAnUnfinishedFileEndsTheCourier() {
         Snapshots.take(leader.store, 1, 100, BYTES);
@@ -327,7 +329,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void strangeQuestionsGetHarmlessAnswers() {
+    void invalidChunkRequestsGetHarmlessReplies() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         List<Call> answers = new ArrayList<>();
         loses = sent -> sent.from() == leader.key && answers.add(sent.call());
@@ -350,7 +352,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void onThreadsOfTheirOwnTheyWakeWhenThereIsWork() {
+    void workersOnRealThreadsWakeForNewTasks() {
         SnapshotWorkerNode[] pair = new SnapshotWorkerNode[2];
         for (int i = 0; i < 2; i++) {
             pair[i] = new SnapshotWorkerNode(i + 1, PACE, sent -> pair[(int) sent.to() - 1].receive(sent));
@@ -359,7 +361,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         List<DutyRunner> runners = new ArrayList<>();
         for (SnapshotWorkerNode node : pair) {
             runners.add(new DutyRunner(
-                    node.snapshotWorker, node.snapshotWorker.bell(), failure -> node.news.add("" + failure)));
+                    node.snapshotWorker, node.snapshotWorker.wakeSignal(), failure -> node.reports.add("" + failure)));
             runners.getLast().start();
         }
         pair[1].offer(pair[0], 1, mark);
@@ -368,7 +370,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
             runner.stop();
             assertTrue(runner.join(TimeUnit.SECONDS.toNanos(10)));
         }
-        assertEquals(List.of("fetched 1/100"), pair[1].news);
+        assertEquals(List.of("fetched 1/100"), pair[1].reports);
         try (SnapshotReader reader = pair[1].store.read(1, mark.last()).orElseThrow()) {
             assertArrayEquals(Snapshots.content(100, BYTES), reader.piece(0, BYTES));
         }

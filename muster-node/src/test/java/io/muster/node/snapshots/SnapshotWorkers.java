@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Four couriers, and a network that loses what a test wants. The one that fetches is called the follower. */
+/** Four snapshot workers on a network with scripted losses. The one that fetches is called the follower. */
 abstract class SnapshotWorkers {
     static final long MILLI = 1_000_000;
     static final int BYTES = 20 * Snapshots.CHUNK + 30;
@@ -32,10 +32,10 @@ abstract class SnapshotWorkers {
     long now = Long.MAX_VALUE - 10_000 * MILLI;
     long carried;
 
-    /** Lets the nodes work for some time; ends early when there is news at the follower. */
+    /** Runs the workers for some time, or until the follower reports a result. */
     void run(long millis) {
-        int heard = follower.news.size();
-        for (int i = 0; i < millis && follower.news.size() == heard; i++) {
+        int heard = follower.reports.size();
+        for (int i = 0; i < millis && follower.reports.size() == heard; i++) {
             now += MILLI;
             for (SnapshotWorkerNode node : nodes) {
                 int turns = 0;
@@ -49,7 +49,7 @@ abstract class SnapshotWorkers {
         }
     }
 
-    /** As bytes, through the production codec. */
+    /** Delivers a call through the production codec. */
     void deliver(SnapshotWorkerNode.Sent sent) {
         if (loses.test(sent)) {
             return;
@@ -65,7 +65,8 @@ abstract class SnapshotWorkers {
 
     void assertFetched(SnapshotMark expected) {
         assertEquals(
-                "fetched 1/" + expected.last().index(), follower.news.isEmpty() ? "nothing" : follower.news.getLast());
+                "fetched 1/" + expected.last().index(),
+                follower.reports.isEmpty() ? "nothing" : follower.reports.getLast());
         assertEquals(List.of(expected), follower.store.marks(1));
         byte[] content = Snapshots.content(expected.last().index(), BYTES);
         assertArrayEquals(content, Snapshots.read(follower.store, 1, expected));

@@ -65,7 +65,7 @@ class ApplierTest {
         return entries;
     }
 
-    /** What another node has after some entries. */
+    /** Stores the snapshot that another node would have after some entries. */
     private SnapshotMark snapshot(int last) throws IOException {
         GroupStateMachine other = new GroupStateMachine("g", new Journal());
         other.apply(entries(1, last), () -> {});
@@ -135,7 +135,7 @@ class ApplierTest {
 
     /** Guards against: a slow applier fails on the replaced snapshot and halts the node. */
     @Test
-    void aSnapshotWhosePlaceALaterOneHasTakenIsNotMissed() throws IOException {
+    void restoreUsesTheNewerSnapshotThatReplacedTheRequestedOne() throws IOException {
         SnapshotMark first = snapshot(10);
         applier.tasks().offer(new ApplyTask.Restore(1, state, first));
         apply(11, 15);
@@ -171,7 +171,7 @@ class ApplierTest {
     }
 
     @Test
-    void aSnapshotThatIsDamagedIsToldAsSuch() throws IOException {
+    void damagedSnapshotIsReportedAsCorruption() throws IOException {
         GroupStateMachine state = new GroupStateMachine("g", new Journal() {
             @Override
             public void load(InputStream in) {
@@ -186,9 +186,9 @@ class ApplierTest {
         assertTrue(told.startsWith("MUSTER-0203 a snapshot is damaged: 1.snapshot at offset 70"), told);
     }
 
-    /** The courier of a witness writes heads without waiting for its applier. */
+    /** On a witness, the snapshot thread stores headers without waiting for the applier. */
     @Test
-    void aWitnessIsOvertakenByALaterHead() throws IOException {
+    void witnessSkipsEntriesThatANewerSnapshotCovers() throws IOException {
         GroupStateMachine witness = new WitnessState("g");
         SnapshotMark first = snapshot(10);
         applier.tasks().offer(new ApplyTask.Restore(1, witness, first));

@@ -30,7 +30,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One turn of the applier takes minutes here, by a clock that the state machine moves on. */
+/** The state machine advances a manual clock, so that one iteration of the applier takes minutes. */
 class ApplyProgressTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long STUCK = 30 * SECOND;
@@ -55,7 +55,7 @@ class ApplyProgressTest {
             new SnapshotScheduler(store, AFTER_ALL, snapshotWorker, loop, new NodeMetrics(), () -> 0, applyProgress),
             applyProgress);
 
-    /** Takes a second for each command and each piece of its state. */
+    /** Takes a second for each command and for each chunk of its state. */
     private final class Slow implements CommandHandler {
         private final long afterwards;
 
@@ -107,7 +107,7 @@ class ApplyProgressTest {
         return log;
     }
 
-    /** Returns how long the turn took. */
+    /** Runs a task and returns how long the iteration took. */
     private long turn(ApplyTask task) {
         long began = now;
         applier.tasks().offer(task);
@@ -127,7 +127,7 @@ class ApplyProgressTest {
 
     /** Guards against: liveness fails during a long restore, and the platform restarts the node forever. */
     @Test
-    void aLongLogAndALargeStateGetOn() {
+    void longReplayAndLargeRestoreCountAsProgress() {
         SnapshotMark mark = written();
         assertTrue(stalledMax < STUCK, () -> "written: " + stalledMax);
         GroupStateMachine restored = new GroupStateMachine("g", new Slow(0));

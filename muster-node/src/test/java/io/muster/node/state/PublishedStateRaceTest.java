@@ -94,7 +94,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void aFingerprintBelongsToItsIndexAndReadsSeeWholeCommands() {
+    void digestMatchesItsIndexAndReadsSeeWholeCommands() {
         Race.over(Scene::new).with(Scene::apply).with(Scene::read).holds(10_000, scene -> {
             assertEquals(LOG.size(), scene.state.digest().index());
             assertEquals(LOG.size(), scene.state.applied());
@@ -102,7 +102,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void theFirstFingerprintIsRightAlsoWhileACommandIsApplied() {
+    void initialDigestIsCorrectWhileACommandIsApplied() {
         AtomicReference<GroupStateMachine> state = new AtomicReference<>();
         List<GroupStateMachine.Digest> seen = new CopyOnWriteArrayList<>();
         CommandHandler busy = (command, context) -> {
@@ -120,7 +120,7 @@ class PublishedStateRaceTest {
         assertEquals(List.of(ofNothing), seen);
     }
 
-    /** Published as two words. */
+    /** A deliberately broken digest whose index and value are published separately. */
     private static final class Torn {
         private volatile long index;
         private volatile long value;
@@ -143,12 +143,12 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void aFingerprintInTwoWordsIsNoticed() {
+    void harnessDetectsATornDigest() {
         Race.over(Torn::new).with(Torn::apply).with(Torn::read).isLost(torn -> assertFalse(torn.torn));
     }
 
     @Test
-    void aNodeThatFailsWhileItStartsOrStopsHasFailed() {
+    void failureDuringStartOrStopLeavesTheNodeHalted() {
         Race.over(NodeHealth::new)
                 .with(NodeHealth::running)
                 .with(NodeHealth::stopping)
@@ -165,7 +165,7 @@ class PublishedStateRaceTest {
                 .holds(40_000, health -> assertEquals(Phase.STOPPED, health.phase()));
     }
 
-    /** Looks at the phase and changes it then. */
+    /** A deliberately broken life cycle that changes its phase without compare-and-set. */
     private static final class Hasty {
         private volatile Phase phase = Phase.STARTING;
 
@@ -184,7 +184,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void aPhaseThatIsNotComparedIsNoticed() {
+    void harnessDetectsAPhaseChangeWithoutCompareAndSet() {
         Race.over(Hasty::new)
                 .with(Hasty::stopping)
                 .with(Hasty::fail)

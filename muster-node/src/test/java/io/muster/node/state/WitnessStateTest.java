@@ -67,7 +67,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void whatCameWhileTheCourierWasBusyIsNotForgotten() {
+    void snapshotThatBecomesDueWhileTheWorkerIsBusyIsTakenLater() {
         SnapshotTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
         assertTrue(scheduler.look(0), "it has to be asked again");
@@ -85,7 +85,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void theSizeOfItsHeadsMakesNoneDue() {
+    void logRatioTriggersNoSnapshotOnAWitness() {
         assertEquals(List.of(), pass(3, EntryKind.COMMAND, Payload.wrap(new byte[8 << 20])));
     }
 }

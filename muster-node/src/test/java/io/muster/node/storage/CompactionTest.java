@@ -33,7 +33,7 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void aRestartGoesOnFromTheSnapshotAndAppliesOnlyTheRest() {
+    void restartRestoresTheSnapshotAndReplaysOnlyLaterEntries() {
         cluster = often(1);
         cluster.start(0);
         write(1, 100);
@@ -87,12 +87,12 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void aSnapshotIsTakenAfterSoManyBytes() {
+    void snapshotIsTakenAtTheByteThreshold() {
         writeUntil("muster.snapshot.bytes", "64KiB", 16 << 10, 1);
         assertTrue(cluster.get(0).status().lastIndex() < 20, "after 64 KiB");
     }
 
-    /** The first one comes after 16 MiB, since there is none to compare with; the next ones by the default after 64. */
+    /** The first snapshot is due after 16 MiB. With the default ratio the second would need 64 MiB. */
     @Test
     void aSnapshotIsTakenWhenTheLogHasOutgrownTheState() {
         writeUntil("muster.snapshot.log-ratio", "1", 60_000, 2);
@@ -108,9 +108,9 @@ class CompactionTest extends WithCluster {
         Await.until("there is a snapshot", () -> taken() > 0);
     }
 
-    /** A thousand entries stay for followers: in a group that gets one an hour they would hold the log for weeks. */
+    /** A thousand entries are retained for followers, which at one write per hour would pin the log for weeks. */
     @Test
-    void aGroupThatIsHardlyWrittenDoesNotHoldTheLogOfAll() {
+    void idleGroupDoesNotPinTheSharedLog() {
         cluster = Cluster.of(directory, 1)
                 .twoGroups()
                 .with("muster.limits.command-size", "128KiB")
@@ -132,9 +132,9 @@ class CompactionTest extends WithCluster {
         });
     }
 
-    /** Its members are those of the other groups, of which the log holds no configuration any more. */
+    /** The new group takes its members from the other groups, whose configurations are only in snapshots. */
     @Test
-    void aGroupThatTheApplicationGetsLaterBeginsBesideACompactedLog() {
+    void newStaticGroupStartsAfterTheLogWasCompacted() {
         cluster = often(1);
         cluster.start(0);
         write(1, 100);
@@ -145,7 +145,7 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void aClusterWithoutFilesKeepsItsLogShortToo() {
+    void inMemoryLogIsCompactedToo() {
         cluster = often(1).with("muster.data.dir", "memory:");
         cluster.start(0);
         write(1, 100);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk on which no more segment fits (fault F7): nothing is lost, everybody is told, others lead. */
+/** When no further segment fits on a disk, no data is lost, callers learn why, and another node leads. */
 @Timeout(120)
 @Tag("deep")
 class DiskFullTest extends WithCluster {
@@ -45,7 +45,7 @@ class DiskFullTest extends WithCluster {
 
     private final Map<Path, Disk> disks = new ConcurrentHashMap<>();
 
-    /** Real files, on a disk that can be full for new ones. */
+    /** A real device that can simulate a full disk for new files. */
     private static final class Disk implements LogDevice {
         private final LogDevice files;
         private final Path path;
@@ -143,7 +143,7 @@ class DiskFullTest extends WithCluster {
         return refusal;
     }
 
-    /** Writes through a node until something is so; every single one must be acknowledged. */
+    /** Writes through a node until a condition holds. Every write must succeed. */
     private static void writeUntil(Cluster.Member node, List<String> acknowledged, BooleanSupplier so) {
         int end = acknowledged.size() + 1000;
         while (!so.getAsBoolean() && acknowledged.size() < end) {
@@ -155,7 +155,7 @@ class DiskFullTest extends WithCluster {
     }
 
     @Test
-    void aLeaderWithoutRoomHandsOverAndComesBackByItself() {
+    void leaderWithAFullDiskTransfersLeadershipAndRecovers() {
         start();
         Cluster.Member leader = cluster.leader();
         int at = cluster.indexOf(leader);
@@ -186,50 +186,50 @@ class DiskFullTest extends WithCluster {
         }
     }
 
-    /** The last of their logs is kept for votes: so a cluster that can write nothing any more can still be read. */
+    /** The end of each log is reserved for votes, so the cluster can still elect a leader and serve reads. */
     @ParameterizedTest
     @ValueSource(ints = {1, 24})
-    void whenAllAreFullReadsAndElectionsGoOnAndWritesAreRefusedForCertain(int writers) {
+    void fullDisksAllowReadsAndElectionsAndRefuseWritesAsDefinite(int writers) {
         start();
         Cluster.Member leader = cluster.leader();
         disks.values().forEach(disk -> disk.full = true);
         List<String> written = new CopyOnWriteArrayList<>();
         List<String> unknown = new CopyOnWriteArrayList<>();
-        // a reserve is kept from when a node knows that its segment is the last: see the next test for the time before
+        // The reserve exists only once a node knows that its segment is the last. The next test covers the time before.
         writeUntil(leader, written, this::allKnowThatTheyAreFull);
-        demandFullForAll(writers, leader, written, unknown);
-        demandJournal(leader.read(), written, unknown);
+        assertAllWritersRefused(writers, leader, written, unknown);
+        assertJournal(leader.read(), written, unknown);
 
         Cluster.Member last = cluster.leader();
         cluster.stop(cluster.indexOf(last));
         Cluster.Member next = cluster.leader();
         assertNotEquals(last.id(), next.id());
-        demandJournal(next.read(), written, unknown);
+        assertJournal(next.read(), written, unknown);
         demandFull(writeUntilRefused(next, "more-", written, unknown));
 
         disks.values().forEach(disk -> disk.full = false);
         next.write("there is room");
         written.add("there is room");
-        demandJournal(next.read(), written, unknown);
+        assertJournal(next.read(), written, unknown);
     }
 
     /**
-     * Three quarters of a segment are under way before anybody knows that it is the last. That may take the reserve
-     * too, and then nobody leads until there is room.
+     * Three quarters of a segment are in flight before the shortage is known. They may use up the reserve, and then no
+     * node leads until space is freed.
      */
     @Test
-    void aBurstIntoFullDisksIsToldOfThemAndLosesNothing() {
+    void writeBurstOnFullDisksReportsTheCauseAndLosesNothing() {
         start();
         Cluster.Member node = cluster.leader();
         disks.values().forEach(disk -> disk.full = true);
         List<String> written = new CopyOnWriteArrayList<>();
         List<String> unknown = new CopyOnWriteArrayList<>();
-        demandFullForAll(24, node, written, unknown);
+        assertAllWritersRefused(24, node, written, unknown);
 
         disks.values().forEach(disk -> disk.full = false);
         node.write("there is room");
         written.add("there is room");
-        demandJournal(node.read(), written, unknown);
+        assertJournal(node.read(), written, unknown);
     }
 
     private boolean allKnowThatTheyAreFull() {
@@ -238,7 +238,8 @@ class DiskFullTest extends WithCluster {
         return IntStream.range(0, 3).allMatch(i -> cluster.get(i).reason().startsWith("MUSTER-0201 "));
     }
 
-    private static void demandFullForAll(int writers, Cluster.Member node, List<String> written, List<String> unknown) {
+    private static void assertAllWritersRefused(
+            int writers, Cluster.Member node, List<String> written, List<String> unknown) {
         List<CompletableFuture<StorageException>> refusals = new ArrayList<>();
         for (int writer = 0; writer < writers; writer++) {
             refusals.add(writeUntilRefused(node, "w" + writer + "-", written, unknown));
@@ -253,8 +254,8 @@ class DiskFullTest extends WithCluster {
         assertTrue(String.valueOf(refusal.getMessage()).contains("free some space"), refusal.getMessage());
     }
 
-    /** All that was acknowledged is there, once, and nothing that was refused. */
-    private static void demandJournal(List<String> journal, List<String> written, List<String> unknown) {
+    /** Asserts that each acknowledged write was applied once, and no refused write at all. */
+    private static void assertJournal(List<String> journal, List<String> written, List<String> unknown) {
         TreeSet<String> lines = new TreeSet<>(journal);
         assertEquals(journal.size(), lines.size(), "none is there twice");
         assertTrue(lines.containsAll(written));
@@ -264,7 +265,7 @@ class DiskFullTest extends WithCluster {
     }
 
     @Test
-    void aNodeWarnsBeforeItsDiskIsFullAndWorksOn() {
+    void nodeWarnsOfLowDiskSpaceAndKeepsWorking() {
         cluster = Cluster.of(directory, 1).with("muster.disk.low-watermark", "5%");
         cluster.disk = path -> disks.computeIfAbsent(path, Disk::new);
         Cluster.Member node = cluster.start(0);
@@ -282,7 +283,7 @@ class DiskFullTest extends WithCluster {
     }
 
     @Test
-    void aNodeThatWaitsForRoomCanBeStoppedAndStarted() {
+    void nodeWithAFullDiskCanRestart() {
         start();
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -294,7 +295,7 @@ class DiskFullTest extends WithCluster {
                 acknowledged,
                 () -> follower.status().durableIndex() + 10 < leader.status().durableIndex());
         cluster.stop(at);
-        // after a stop in order the log goes on in place, so that a start needs no room
+        // After a clean stop the log continues in the same segment, so the start needs no free space.
         Cluster.Member back = cluster.start(at);
         Await.until("it says why", () -> back.reason().startsWith("MUSTER-0201 "));
         diskOf(at).full = false;

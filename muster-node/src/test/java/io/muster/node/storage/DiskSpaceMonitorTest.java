@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node warns while there still is room on its disk (fault F7); {@link DiskFullTest} has what comes after that. */
+/** The warning about low disk space. {@link DiskFullTest} covers a full disk. */
 class DiskSpaceMonitorTest {
     private static final long MIB = 1 << 20;
 
@@ -31,7 +31,7 @@ class DiskSpaceMonitorTest {
         return new DiskSpaceMonitor(disk, storage, health, metrics);
     }
 
-    /** A look at a disk of 1000 MiB. */
+    /** Checks a disk of 1000 MiB with the given free space. */
     private void look(long freeMebibytes) {
         disk.capacity(1000 * MIB);
         disk.room(freeMebibytes * MIB);
@@ -43,7 +43,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void warnsBelowTheMarkAndIsQuietWellAboveIt() {
+    void warningStartsBelowTheWatermarkAndClearsWithHysteresis() {
         look(50);
         assertNull(health.warning(), "at the mark");
         look(49);
@@ -61,7 +61,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void theLogIsToldOfEachChangeAndNotOfEachLook() {
+    void onlyChangesAreLogged() {
         try (LogLines lines = new LogLines()) {
             for (int free : new int[] {200, 40, 30, 55, 40, 200, 200}) {
                 look(free);
@@ -82,9 +82,9 @@ class DiskSpaceMonitorTest {
         assertEquals("MUSTER-0606 one survivor", health.warning());
     }
 
-    /** File systems say 0 for both, and {@code FileDevice} cannot tell which of them is meant. */
+    /** File systems report 0 for both a full disk and unknown free space. */
     @Test
-    void aDiskWithoutAnyRoomIsNotOneThatNobodyKnows() {
+    void fullDiskIsNotMistakenForUnknownFreeSpace() {
         disk.capacity(1000 * MIB);
         diskMonitor.look();
         assertNotNull(health.warning());
@@ -92,7 +92,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void whereNobodyKnowsOrWantsToKnowNobodyIsWarned() {
+    void unknownCapacityOrZeroWatermarkGivesNoWarning() {
         diskMonitor.look();
         assertEquals(-1, free());
         disk.room(0);

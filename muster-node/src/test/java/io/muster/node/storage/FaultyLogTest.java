@@ -94,7 +94,7 @@ class FaultyLogTest extends WithCluster {
     }
 
     @Test
-    void theFirstFailedForceEndsTheNodeForGood() {
+    void firstFailedFsyncHaltsTheNode() {
         start(1);
         Cluster.Member node = cluster.get(0);
         node.write("before");
@@ -113,7 +113,7 @@ class FaultyLogTest extends WithCluster {
 
     @Test
     @Tag("L5")
-    void aFailedForceEndsEveryCallAndEachFailureCarriesItsId() {
+    void failedFsyncFailsEveryCallWithItsCommandId() {
         start(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");
@@ -129,7 +129,7 @@ class FaultyLogTest extends WithCluster {
                     .group(Cluster.GROUP)
                     .submit(new byte[] {'x'}, WriteOptions.of(Duration.ofMinutes(10))));
         }
-        // a write of its own, of the term, or of nobody: the first force that comes finds the disk broken
+        // Starting a peer causes some write on the leader, whose fsync then fails.
         cluster.start(cluster.indexOf(leader) == 0 ? 1 : 0);
         Await.until("every call has ended", () -> calls.stream().allMatch(CompletableFuture::isDone));
         for (CompletableFuture<CommandResult> call : calls) {
@@ -144,7 +144,7 @@ class FaultyLogTest extends WithCluster {
         start(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");
-        // else the two followers may commit it before the log of the leader has had its turn
+        // Otherwise the followers could commit the entry before the leader's log fails.
         CountDownLatch slower = new CountDownLatch(1);
         logOf(cluster.others(leader).get(1)).hangs = slower;
         logOf(leader).fails = true;
@@ -157,7 +157,7 @@ class FaultyLogTest extends WithCluster {
     }
 
     @Test
-    void aLeaderWhoseForceHangsStepsDownAndComesBack() {
+    void leaderWithAHungFsyncStepsDownAndRecovers() {
         start(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");
@@ -176,7 +176,7 @@ class FaultyLogTest extends WithCluster {
     }
 
     @Test
-    void aFullDiskIsToldBeforeTheLastSegmentIsFull() {
+    void fullDiskIsReportedBeforeTheLastSegmentFillsUp() {
         cluster = Cluster.of(directory, 1);
         cluster.log = log -> {
             FaultyLog faulty = new FaultyLog(log);

@@ -40,7 +40,7 @@ class ForcedRecoveryCrashTest {
             .with("muster.limits.command-size", "64KiB")
             .config(0);
     private final NodeStorage.Origin initialVoters =
-            NodeStorage.Origin.founding(InitialVoters.of(List.of("n1", "n2", "n3")), "muster");
+            NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1", "n2", "n3")), "muster");
 
     private static NodeEnvironment on(LogDevice device) {
         return new NodeEnvironment() {
@@ -75,7 +75,7 @@ class ForcedRecoveryCrashTest {
                             new Write.SaveHardState(group, 2, new HardState(5, NodeKey.of("n2"), LAST - 4))));
         }
         storage.log().force();
-        // no clean stop: that is how such nights begin
+        // Copies the disk without a clean stop, as after a crash.
         return device.copy();
     }
 
@@ -127,7 +127,7 @@ class ForcedRecoveryCrashTest {
         assertNotEquals(0, refused);
     }
 
-    /** False if no node starts from it. */
+    /** Returns false if the node refuses to start from the device. */
     private boolean assertOldOrNewOrRefused(CrashDevice device) {
         NodeStorage storage;
         try {

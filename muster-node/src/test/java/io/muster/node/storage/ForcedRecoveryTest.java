@@ -45,7 +45,7 @@ public class ForcedRecoveryTest extends WithCluster {
     }
 
     @Test
-    void nothingHappensWithoutTheRightWordsOrWithDamagedData() throws IOException {
+    void recoveryIsRefusedWithoutConfirmationOrWithDamagedData() throws IOException {
         cluster = Cluster.started(directory, 3);
         stopAll();
         DataDirectory data = DataDirectory.at(cluster.data(0));
@@ -118,7 +118,7 @@ public class ForcedRecoveryTest extends WithCluster {
 
     /** The first new cluster has lost its majority as well. */
     @Test
-    void theSecondNewClusterTellsThoseOfTheFirstOneThatTheirsWasGivenUp() {
+    void secondRecoveryRejectsMembersOfBothAbandonedClusters() {
         cluster = Cluster.started(directory, 3);
         stopAll();
         Directories.wipe(cluster.data(1));

@@ -34,15 +34,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node takes the log and the files that an application brings, and only if they go together. */
+/** A node accepts a custom log and device only if they match its data directory. */
 class LogOpenerTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path directory;
 
-    /** A log that is handed over with what it holds. */
-    private record Brought(LogStore log, List<LogOwner> asked) implements Storage {
-        Brought(LogStore log) {
+    /** A storage that supplies an existing log. */
+    private record CustomLog(LogStore log, List<LogOwner> asked) implements Storage {
+        CustomLog(LogStore log) {
             this(log, new ArrayList<>());
         }
 
@@ -62,7 +62,7 @@ class LogOpenerTest {
     }
 
     private NodeStorage open(Storage storage) {
-        NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
+        NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1")), "muster");
         return NodeStorage.open(
                 Cluster.of(directory, 1).config(0), initialVoters, List.of(1), NodeEnvironment.REAL, storage);
     }
@@ -74,18 +74,18 @@ class LogOpenerTest {
     }
 
     @Test
-    void theLogThatIsBroughtIsTheOneThatIsWritten() {
-        Brought brought = new Brought(new MemoryLog());
-        NodeStorage storage = open(brought);
-        assertEquals(1, brought.log.restored(1).terms().lastIndex(), "the first configuration");
-        assertEquals("n1", brought.asked.get(0).nodeId());
+    void customLogIsUsedInsteadOfSegments() {
+        CustomLog custom = new CustomLog(new MemoryLog());
+        NodeStorage storage = open(custom);
+        assertEquals(1, custom.log.restored(1).terms().lastIndex(), "the first configuration");
+        assertEquals("n1", custom.asked.get(0).nodeId());
         assertFalse(Files.exists(directory.resolve("n1/log")));
         storage.close();
-        assertThrows(RuntimeException.class, brought.log::force, "it was closed with the node");
+        assertThrows(RuntimeException.class, custom.log::force, "it was closed with the node");
     }
 
     @Test
-    void whatAStartHasReadIsLoggedWithItsRate() {
+    void openingTheLogReportsItsSizeAndReadRate() {
         try (LogLines lines = new LogLines()) {
             open(Storage.STANDARD).close();
             assertEquals(List.of(), lines.with("opened the log"), "there was none");
@@ -99,7 +99,7 @@ class LogOpenerTest {
     void aLogWithoutItsIdentityIsRefused() {
         MemoryLog voted = new MemoryLog();
         voted.write(List.of(new Write.SaveHardState(1, 1, new HardState(3, 7, 0))));
-        String message = refused(new Brought(voted));
+        String message = refused(new CustomLog(voted));
         assertTrue(message.contains("MUSTER-1508 muster.data.dir: ") && message.contains("has no identity"), message);
         assertFalse(Files.exists(directory.resolve("n1/node.id")), "the next start must not take it for a known node");
     }
@@ -107,30 +107,30 @@ class LogOpenerTest {
     @Test
     void anEmptyLogDoesNotReplaceTheSegmentsOfANode() {
         open(Storage.STANDARD).close();
-        String message = refused(new Brought(new MemoryLog()));
+        String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("holds the segments of a log"), message);
         open(Storage.STANDARD).close();
     }
 
-    /** Else it would begin anew beside a log with everything in it. */
+    /** Otherwise the node would start empty although its custom log still has the data. */
     @Test
-    void aNodeThatHadALogOfTheApplicationDoesNotStartWithoutIt() {
-        open(new Brought(new MemoryLog())).close();
+    void nodeThatUsedACustomLogDoesNotStartWithoutIt() {
+        open(new CustomLog(new MemoryLog())).close();
         String message = refused(Storage.STANDARD);
         assertTrue(message.contains("MUSTER-1508") && message.contains("from a custom storage"), message);
     }
 
     @Test
-    void aLoneNodeThatHasLostTheLogOfItsApplicationDoesNotBeginAnew() {
-        open(new Brought(new MemoryLog())).close();
-        String message = refused(new Brought(new MemoryLog()));
+    void singleNodeRefusesToStartWithAnEmptiedCustomLog() {
+        open(new CustomLog(new MemoryLog())).close();
+        String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("provides a log that is empty"), message);
     }
 
-    /** Nobody could tell it what came after the snapshot, though it has met others in its time. */
+    /** No peer has the entries after the snapshot, even though the node has met peers before. */
     @Test
     void aNodeThatDecidesAloneDoesNotGoOnFromItsSnapshotWithoutItsLog() throws IOException {
-        NodeStorage before = open(new Brought(new MemoryLog()));
+        NodeStorage before = open(new CustomLog(new MemoryLog()));
         before.metadata().write(before.metadata().metadata().meeting(7, new NodeMetadata.Met(1, 2, 3)));
         Payload members = before.restored(1).configs().get(0).payload();
         try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
@@ -138,14 +138,14 @@ class LogOpenerTest {
             snapshot.commit();
         }
         before.close();
-        String message = refused(new Brought(new MemoryLog()));
+        String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("restore the log"), message);
     }
 
-    /** Seed 4031639: the snapshot is of a time in which its id was alone, and of another node. */
+    /** The snapshot lists this node id as the only voter, but refers to an earlier data directory. */
     @Test
-    void whoeverHasComeAnewIsNotTheOneThatDecidedAlone() throws IOException {
-        NodeStorage before = open(new Brought(new MemoryLog()));
+    void rejoinedNodeIsNotMistakenForTheFormerSingleVoter() throws IOException {
+        NodeStorage before = open(new CustomLog(new MemoryLog()));
         Payload members = before.restored(1).configs().get(0).payload();
         before.metadata().write(before.metadata().metadata().renewed(8));
         try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
@@ -153,13 +153,13 @@ class LogOpenerTest {
             snapshot.commit();
         }
         before.close();
-        NodeStorage again = open(new Brought(new MemoryLog()));
+        NodeStorage again = open(new CustomLog(new MemoryLog()));
         assertTrue(again.metadata().metadata().quarantined(), "it waits for the others");
         again.close();
     }
 
     @Test
-    void aLogOfAnotherNodeIsRefusedWithItsOwnWords() {
+    void customLogOfAnotherNodeIsRefusedWithItsMessage() {
         String message = refused(new Storage() {
             @Override
             public Optional<LogStore> log(LogOwner owner, Path where) {
@@ -170,7 +170,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void theFilesMayBeElsewhere() {
+    void customDeviceCanStoreTheFilesElsewhere() {
         Path elsewhere = directory.resolve("elsewhere");
         open(new FilesAt(elsewhere)).close();
         assertTrue(Files.exists(elsewhere.resolve("node.id")) && Files.exists(elsewhere.resolve("log")));
@@ -178,7 +178,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void aCheckDeletesNothingOnADeviceThatIsBrought() {
+    void verifyDeletesNothingOnACustomDevice() {
         FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
         open(storage).close();
         LogDevice files = new FileDevice(storage.path());
@@ -188,13 +188,13 @@ class LogOpenerTest {
     }
 
     @Test
-    void whoeverBringsAStorageNeedsADirectory() {
+    void customStorageRequiresADataDirectory() {
         MusterNode.Builder builder = MusterNode.builder()
                 .nodeId("n1")
                 .property("muster.preset", "testing")
                 .port(0)
                 .memory()
-                .storage(new Brought(new MemoryLog()));
+                .storage(new CustomLog(new MemoryLog()));
         DeploymentRejectedException refused = assertThrows(DeploymentRejectedException.class, builder::start);
         assertTrue(String.valueOf(refused.getMessage()).contains("MUSTER-1512 muster.data.dir: "), refused::toString);
     }

@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The turns of the log thread. */
+/** The iterations of the log thread. */
 class LogWriterTest {
-    /** A log under load: while it forces one unit, the next one comes. */
+    /** A log under load: the next batch arrives during each fsync. */
     private static final class BusyLog extends PassingLog {
         Runnable whileForcing = () -> {};
 
@@ -35,25 +35,25 @@ class LogWriterTest {
 
     private long last;
 
-    private LogTask.Unit unit() {
+    private LogTask.Batch batch() {
         last++;
         Entry entry = new Entry(last, 1, EntryKind.COMMAND, Payload.wrap(new byte[] {1}));
-        return new LogTask.Unit(List.of(new Write.Append(1, last, List.of(entry))));
+        return new LogTask.Batch(List.of(new Write.Append(1, last, List.of(entry))));
     }
 
     /** Guards against: the log thread is reported as stuck under steady load. */
     @Test
-    void aTurnEndsAfterOneUnitHoweverMuchIsComing() {
+    void iterationWritesOnlyOneBatchUnderLoad() {
         BusyLog log = new BusyLog();
         Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
         LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {});
         log.whileForcing = () -> {
             // bounded, so that a writer that waits for the end of the load fails instead of hanging
             if (last < 1000) {
-                writer.tasks().offer(unit());
+                writer.tasks().offer(batch());
             }
         };
-        writer.tasks().offer(unit());
+        writer.tasks().offer(batch());
         for (long turn = 1; turn <= 5; turn++) {
             assertEquals(1, writer.doWork(turn));
             assertEquals(turn, log.stats().units());
@@ -63,7 +63,7 @@ class LogWriterTest {
         assertEquals(5, told.size());
     }
 
-    /** A log that takes nothing but units without a write as long as the disk is full. */
+    /** A log that accepts only empty batches while the disk is full. */
     private static final class FullLog extends PassingLog {
         boolean full = true;
 
@@ -72,11 +72,11 @@ class LogWriterTest {
         }
 
         @Override
-        public void write(List<Write> unit) {
-            if (full && !unit.isEmpty()) {
+        public void write(List<Write> batch) {
+            if (full && !batch.isEmpty()) {
                 throw NoRoom.exception();
             }
-            super.write(unit);
+            super.write(batch);
         }
 
         @Override
@@ -88,9 +88,9 @@ class LogWriterTest {
         }
     }
 
-    /** Who hears of the full disk lets go of the leadership: once, and not each time that the log tries again. */
+    /** A full disk triggers a leadership transfer, so it must be reported once and not at each retry. */
     @Test
-    void groupsThatBeginAndEndWaitForRoomLikeUnits() {
+    void openingAndDeletingGroupsWaitsForDiskSpace() {
         FullLog log = new FullLog();
         List<String> told = new ArrayList<>();
         LogWriter writer = new LogWriter(
@@ -99,7 +99,7 @@ class LogWriterTest {
                 () -> {},
                 room -> told.add(String.valueOf(room)));
         long second = 1_000_000_000L;
-        writer.tasks().offer(new LogTask.Open(() -> unit().writes, () -> told.add("begun")));
+        writer.tasks().offer(new LogTask.Open(() -> batch().writes, () -> told.add("begun")));
         for (long turn = 1; turn <= 5; turn++) {
             writer.doWork(turn * second);
         }

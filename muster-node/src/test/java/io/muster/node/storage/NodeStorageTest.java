@@ -102,12 +102,12 @@ class NodeStorageTest {
                         Membership.Standing.VOTER,
                         MemberInfo.of("n1").withData(data).encode())))
                 .encode();
-        List<Write> unit = new ArrayList<>();
+        List<Write> batch = new ArrayList<>();
         for (int group = 1; group <= 3; group++) {
-            unit.add(new Write.Append(group, 3, List.of(new Entry(group == 1 ? 2 : 1, 1, EntryKind.CONFIG, named))));
-            unit.add(new Write.SaveHardState(group, 4, new HardState(1, 0, 1)));
+            batch.add(new Write.Append(group, 3, List.of(new Entry(group == 1 ? 2 : 1, 1, EntryKind.CONFIG, named))));
+            batch.add(new Write.SaveHardState(group, 4, new HardState(1, 0, 1)));
         }
-        again.log().write(unit);
+        again.log().write(batch);
         again.log().force();
         again.close();
 
@@ -126,7 +126,7 @@ class NodeStorageTest {
     @Test
     void anIdentityThatCannotBeReadIsAFailureOfTheDiskAndNotOfTheConfiguration() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
-        NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
+        NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1")), "muster");
         NodeStorage.open(config, initialVoters, List.of(1), NodeEnvironment.REAL, Storage.STANDARD)
                 .close();
         for (int opens = 0; opens < 2; opens++) {

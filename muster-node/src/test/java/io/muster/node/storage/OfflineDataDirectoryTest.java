@@ -118,7 +118,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aNodeWithADamagedLogIsFoundOutPutAsideAndTakenInAgain() {
+    void damagedLogIsDetectedAndMovedAsideAndTheNodeIsReadmitted() {
         Path data = stoppedNode(false);
         assertEquals(List.of(), verify(data));
         assertFalse(DataDirectory.at(data).repair().rejoins());
@@ -145,7 +145,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aNodeWithADamagedLogGetsItsDataFromTheOthersByItselfButOnlyOnce() {
+    void damagedLogIsRepairedAutomaticallyOnlyOnce() {
         Path data = stoppedNode(true);
         flip(file(data, "log"), FIRST_BATCHES + 100);
         Map<String, Long> damaged = sums(data.resolve("log"));
@@ -153,7 +153,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         assertEquals(damaged, sums(data.resolve("damaged-1").resolve("log")), "nothing is deleted");
         assertEquals(ClusterStatus.Phase.RUNNING, cluster.get(0).status().phase());
 
-        // a disk that does it again is not to be trusted
+        // A second damage suggests a faulty disk, so it is not repaired automatically.
         cluster.stop(0);
         flip(file(data, "log"), FIRST_BATCHES + 100);
         assertThrows(StorageException.class, () -> cluster.start(0));
@@ -171,7 +171,7 @@ class OfflineDataDirectoryTest extends WithCluster {
 
     /** The start trusts the footer of that segment; the replay reads it and stops, and the next start reads it too. */
     @Test
-    void damageThatAStartHasNotReadIsFoundByTheReplayAndMendedByTheNextStart() {
+    void damageFoundDuringReplayIsRepairedAtTheNextStart() {
         cluster = Cluster.of(directory, 3)
                 .with("muster.log.segment-size", "256KiB")
                 .with("muster.limits.command-size", "32KiB");
@@ -235,7 +235,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void damagedDataWaitForAMajorityOfTheVotersAndForNoLearner() {
+    void automaticRepairCountsVotersButNotLearners() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         for (int i = 0; i < 4; i++) {
             cluster.with("muster.role", i < 3 ? "voter" : "learner").start(i);
@@ -255,7 +255,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aNodeWithoutAReadableIdentityIsTakenInAgain() {
+    void nodeWithAnUnreadableIdentityIsReadmitted() {
         Path data = stoppedNode(true);
         flip(data.resolve("node.id"), 50);
         assertFound(data, Meaning.HARMLESS, "node.id", 0);
@@ -266,7 +266,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aDamagedSnapshotIsLostOnlyIfTheLogBeginsBehindIt() throws IOException {
+    void damagedSnapshotMeansDataLossOnlyIfTheLogIsCompacted() throws IOException {
         cluster = Cluster.of(directory, 1)
                 .with("muster.snapshot.entries", "40")
                 .with("muster.compaction.retain-entries", "5");
@@ -308,26 +308,26 @@ class OfflineDataDirectoryTest extends WithCluster {
         return String.valueOf(assertThrows(StorageException.class, data::repair).getMessage());
     }
 
-    private static void flipLogAndDiary(Path data) {
+    private static void corruptLogAndMetadata(Path data) {
         flip(file(data, "log"), FIRST_BATCHES + 100);
         flip(data.resolve("node.diary"), 30);
         flip(data.resolve("node.diary"), 8192 + 30);
     }
 
-    /** The others say what its diary cannot say any more. */
+    /** The peers confirm the membership that the damaged metadata no longer shows. */
     @Test
-    void aNodeWithoutLogAndDiaryGetsItsDataFromTheOthersByItself() {
+    void damagedLogAndMetadataAreRepairedAutomatically() {
         Path data = stoppedNode(true);
-        flipLogAndDiary(data);
+        corruptLogAndMetadata(data);
         assertComesBack();
         assertTrue(Files.exists(data.resolve("damaged-1").resolve("log")));
     }
 
-    /** Also after a start, which begins the diary anew. */
+    /** This also holds after a failed start has recreated the metadata file. */
     @Test
-    void whoRepairsANodeWithoutLogAndDiaryIsToldHowItComesBack() {
+    void offlineRepairOfDamagedLogAndMetadataIsRefusedWithARemedy() {
         Path data = stoppedNode(false);
-        flipLogAndDiary(data);
+        corruptLogAndMetadata(data);
         String before = refusedRepair(DataDirectory.at(data));
         assertThrows(StorageException.class, () -> cluster.start(0));
         String after = refusedRepair(DataDirectory.at(data));
@@ -338,14 +338,14 @@ class OfflineDataDirectoryTest extends WithCluster {
         assertComesBack();
     }
 
-    /** Only its diary knew whether anybody else has these data. */
+    /** Only the metadata recorded whether any peer has the data. */
     @Test
-    void aLoneNodeWhoseDiaryIsDamagedTooIsNotLeftWithNothing() {
+    void repairOfASingleNodeWithDamagedMetadataChangesNothing() {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         cluster.stop(0);
         Path data = cluster.data(0);
-        flipLogAndDiary(data);
+        corruptLogAndMetadata(data);
         Map<String, Long> before = sums(data);
         String message = refusedRepair(DataDirectory.at(data));
         assertTrue(message.contains("node.diary is damaged") && message.contains("restore a backup"), message);
@@ -353,7 +353,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void theLogOfAnApplicationIsLookedThroughIfItIsNamed() {
+    void customLogIsVerifiedIfItsStorageIsGiven() {
         cluster = Cluster.of(directory, 1);
         cluster.storage = new SegmentsApart();
         cluster.start(0).write("one");
@@ -379,7 +379,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aDirectoryInUseOrWithATypingErrorIsRefused() {
+    void lockedOrMissingDirectoryIsRefused() {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         DataDirectory used = DataDirectory.at(cluster.data(0));
@@ -406,7 +406,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aStrayFileIsNoFinding() throws IOException {
+    void verifyIgnoresUnrelatedFiles() throws IOException {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         cluster.stop(0);
@@ -416,7 +416,7 @@ class OfflineDataDirectoryTest extends WithCluster {
 
     /** The start looks at the ends of a snapshot only, so the damage is found when the state is read back. */
     @Test
-    void aNodeWhoseSnapshotIsDamagedInTheMiddleMendsItselfAtTheNextStart() throws IOException {
+    void snapshotDamagedInTheMiddleIsRepairedAtTheNextStart() throws IOException {
         cluster = Cluster.of(directory, 3)
                 .with("muster.snapshot.entries", "40")
                 .with("muster.compaction.retain-entries", "5");

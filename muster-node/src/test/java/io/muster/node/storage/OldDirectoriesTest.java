@@ -83,7 +83,9 @@ class OldDirectoriesTest {
         return SegmentedLog.open(device, identity, OPTIONS, random, () -> Instant.EPOCH);
     }
 
-    /** Two groups over several segments, with all that a log can be told; killed, and with a snapshot and a diary. */
+    /**
+     * Writes two groups over several segments with every record type, a snapshot and metadata, without a clean stop.
+     */
     private static void fill(Path directory, Path archive) throws IOException {
         LogDevice device = new FileDevice(directory);
         NodeMetadataFile.open(device, NodeMetadata.fresh(1, true)).write(METADATA);
@@ -135,7 +137,7 @@ class OldDirectoriesTest {
     }
 
     @Test
-    void eachIsReadAsItWasWritten(@TempDir Path temp) throws IOException {
+    void directoriesOfEarlierReleasesAreReadCorrectly(@TempDir Path temp) throws IOException {
         String fresh = System.getProperty("muster.directory");
         if (fresh != null) {
             Path archive = CORPUS.resolve(fresh + ".zip");
@@ -169,7 +171,7 @@ class OldDirectoriesTest {
             live.removeIf(entry -> entry.kind() != EntryKind.CONFIG);
             assertEquals(live, one.configs(), name);
             for (int i = device.list("log").size(); i >= 0; i--) {
-                log.prepare(); // the background reads what it finds, and writes footers where there is room
+                log.prepare(); // Maintenance checks the segments and writes footers where they fit.
             }
         }
         SnapshotStore snapshots = SnapshotStore.open(device, OWNER.clusterId(), SnapshotStore.CHUNK_BYTES_MAX);

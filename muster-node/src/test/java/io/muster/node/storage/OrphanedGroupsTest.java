@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a release leaves behind that drops a group, or renames it. */
+/** The data that remains when a release drops or renames a group. */
 @Tag("deep")
 class OrphanedGroupsTest {
     private static final int WRITES = 400;
@@ -48,7 +48,7 @@ class OrphanedGroupsTest {
         return MusterNode.start(MusterConfig.read(keys::get, keys.keySet()).orThrow(), handlers, 0, Storage.STANDARD);
     }
 
-    /** How many lines the group has then. */
+    /** Writes to a group and returns its new number of lines. */
     private static int write(MusterNode node, String group) {
         byte[] count = {};
         for (int i = 0; i < WRITES; i++) {
@@ -64,7 +64,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void aFormerGroupHoldsTheLogOfAllUntilItIsRetired() {
+    void orphanedGroupPinsTheSharedLogUntilItIsRetired() {
         try (MusterNode node = start("", "a", "b")) {
             write(node, "a");
             write(node, "b");
@@ -99,7 +99,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void aGroupThatIsThereIsNotRetired() {
+    void runningGroupCannotBeRetired() {
         DeploymentRejectedException refused = assertThrows(
                 DeploymentRejectedException.class, () -> start("a", "a").close());
         assertTrue(String.valueOf(refused.getMessage()).contains("muster.groups.retired"), refused::toString);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaFloorsTest {
     private static final int SHARD = 2000;
-    private static final NodeMetadata FOUNDER = NodeMetadata.fresh(1, false);
+    private static final NodeMetadata INITIAL_VOTER = NodeMetadata.fresh(1, false);
 
     private final LogDevice device = new MemoryDevice();
     private final LogStore log = new MemoryLog();
@@ -55,9 +55,10 @@ class ReplicaFloorsTest {
     void aNodeThatLacksAShardDoesNotStartWithoutPlacement() {
         fillAndDrop(new EntryId(9, 4));
         ReplicaFloors floors = ReplicaFloors.read(device);
-        floors.check(log, Set.of(SHARD), FOUNDER, FOUNDER);
+        floors.check(log, Set.of(SHARD), INITIAL_VOTER, INITIAL_VOTER);
         String message = assertThrows(
-                        DeploymentRejectedException.class, () -> floors.check(log, Set.of(), FOUNDER, FOUNDER))
+                        DeploymentRejectedException.class,
+                        () -> floors.check(log, Set.of(), INITIAL_VOTER, INITIAL_VOTER))
                 .getMessage();
         assertTrue(message.contains("MUSTER-0932"), message);
     }

@@ -57,14 +57,14 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void aLeaderOfAnOlderVersionTakesNothingThatItDoesNotKnowItself() {
+    void olderLeaderRefusesCommandsThatItDoesNotKnow() {
         node.meets(2, false, 1, 2, 3);
         assertLacks("n1", 3);
         assertNull(refusal(2));
     }
 
     @Test
-    void whoIsNoMemberAnyMoreOrDoesNotSayWhatItKnowsIsNotAsked() {
+    void removedMembersAndMembersWithoutACommandListAreIgnored() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
@@ -73,17 +73,17 @@ class CommandCompatibilityTest {
         assertNull(all.whoLacks(2, key -> "n" + key));
     }
 
-    /** It knows too many to say them, perhaps also some that this leader does not know. */
+    /** A peer with too many commands lists none, and may have some that this leader lacks. */
     @Test
-    void aLeaderTakesNothingUnknownFromWhoeverDoesNotSayWhatItKnows() {
+    void leaderRefusesAnUnknownCommandWhenAPeerHasNoCommandList() {
         node.meets(3, false);
         assertNull(refusal(2));
         assertLacks("n1", 5);
     }
 
-    /** All but one would stop working if a member that goes back to its last version took a command away from them. */
+    /** Otherwise downgrading one member would disable the command for all others. */
     @Test
-    void whatWasAppliedOnceIsNeverRefusedAgain() {
+    void commandThatWasAppliedOnceIsNeverRefusedAgain() {
         node.meets(3, false, 1);
         assertLacks("n3", 2);
         handler.applied(2);

@@ -33,7 +33,7 @@ class CommandSizeTest extends WithCluster {
         cluster.leader();
     }
 
-    /** With the longest key, so that it weighs as much as any command can. */
+    /** Returns options with the longest idempotency key, which gives the largest entry. */
     private static WriteOptions heaviest(int number) {
         return WriteOptions.of(Cluster.TIMEOUT).withIdempotencyKey("k".repeat(252) + (100 + number));
     }
@@ -112,7 +112,7 @@ class CommandSizeTest extends WithCluster {
     }
 
     @Test
-    void aResultThatNoFrameCanCarryIsToldAtOnceAndTheLeaderGoesOn() {
+    void oversizedResultFailsAtOnceAndTheLeaderContinues() {
         cluster = Cluster.of(directory, 3)
                 .with("muster.limits.command-size", "8KiB")
                 .with("muster.limits.frame-size", "128KiB");

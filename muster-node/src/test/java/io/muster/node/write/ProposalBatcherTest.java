@@ -50,7 +50,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void whatCameInOneTurnIsOneInputStampedWithTheTimeOfTheLeader() {
+    void proposalsOfOneIterationFormOneBatchWithTheLeadersTime() {
         byte[] first = envelope(1, 8);
         proposals.propose(new RemoteCall(7, 1), EntryKind.COMMAND, first);
         propose(2);
@@ -81,7 +81,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void aFullBatchLeavesBeforeTheEndOfTheTurn() {
+    void fullBatchIsFlushedBeforeTheIterationEnds() {
         for (int i = 1; i <= 4096; i++) {
             propose(i);
         }
@@ -130,7 +130,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void theEndOfALeadershipLosesWhatWasAppendedAndNothingElse() {
+    void losingLeadershipReportsOnlyAppendedProposalsAsLost() {
         Waiter appended = propose(1);
         Waiter asked = propose(2);
         proposals.flush(false, 0);

@@ -97,7 +97,7 @@ class WriteRouterTest {
         assertEquals(10, call.future.join().index());
     }
 
-    /** A future that nobody waits for shows its outcome a moment after it is settled, by another thread. */
+    /** Waits for the failure, because another thread completes a future that had no waiter. */
     private static Throwable failureOf(WriteCall call) {
         assertTrue(call.settled());
         return assertInstanceOf(
@@ -115,7 +115,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void whetherACallWaitsForAFullLeaderIsAMatterOfConfiguration() {
+    void waitingForAnOverloadedLeaderIsConfigurable() {
         WriteRouter patient = forwarder(1);
         WriteCall waits = call(1);
         patient.arrive(waits, 0);
@@ -139,9 +139,9 @@ class WriteRouterTest {
         assertFalse(mayCount.settled(), "its first attempt may be in a log, so nothing definite can be said");
     }
 
-    /** It was never tried itself, and was told that there is no quorum while the disks were full. */
+    /** Guards against: a call that was never attempted reports a missing quorum instead of the full disk. */
     @Test
-    void whoeverWaitsBehindARefusedCallIsToldWhatKeepsThatOne() {
+    void queuedCallReportsTheRefusalOfTheCallAhead() {
         WriteRouter calls = forwarder(1);
         WriteCall first = call(1);
         WriteCall behind = call(2);
@@ -155,9 +155,9 @@ class WriteRouterTest {
         assertFalse(why.getMessage().contains(first.id.toString()), why::getMessage);
     }
 
-    /** It was proposed here, and may be applied under the next leader: whoever hears "not the leader" writes again. */
+    /** The next leader may apply the entry, so a caller that retried after a definite failure would write twice. */
     @Test
-    void nothingDefiniteIsSaidOfACallThatMayBeInTheLog() {
+    void callThatMayBeInTheLogNeverFailsAsDefinite() {
         WriteRouter calls = forwarder(1);
         calls.leaderIs(1, true, 0);
         WriteCall here = call(1, false);
@@ -183,9 +183,9 @@ class WriteRouterTest {
         assertInstanceOf(CommandTimeoutException.class, told.getCause());
     }
 
-    /** Of three full disks each makes its node give away the leadership; the caller must hear of the disks. */
+    /** With three full disks the leadership rotates, but the caller must learn the real cause. */
     @Test
-    void aChangeOfLeadersDoesNotHideWhatADiskHasSaid() {
+    void leaderChangeDoesNotHideAFullDisk() {
         WriteRouter calls = forwarder(1);
         WriteCall call = call(1);
         calls.arrive(call, 0);
@@ -200,7 +200,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void onlyThoseHearOfADiskWhoWaitedWhenItRefused() {
+    void storageFailureIsReportedOnlyToCallsThatWereWaiting() {
         WriteRouter calls = forwarder(1);
         WriteCall first = call(1);
         WriteCall behind = call(2);
@@ -218,9 +218,9 @@ class WriteRouterTest {
         assertInstanceOf(NoQuorumException.class, failureOf(later));
     }
 
-    /** A release may take long, and what is new in it is refused until its end. */
+    /** New commands are refused for the whole rolling upgrade, which may take long. */
     @Test
-    void aCommandThatAMemberDoesNotKnowHoldsUpNoOther() {
+    void commandUnknownToAMemberDoesNotBlockOtherCommands() {
         node.meets(3, false, 1);
         WriteRouter calls = forwarder(1);
         calls.leaderIs(1, true, 0);
