@@ -238,7 +238,7 @@ final class Administrator implements Administration {
     }
 
     private LocalGroup unit(String group) {
-        return parts.table().demand(group);
+        return parts.table().require(group);
     }
 
     /**

@@ -103,7 +103,7 @@ final class GroupRegistrar {
                 "it was created but has not started on this node",
                 () -> runs(name, id) || table.lacks(name, id),
                 deadline);
-        return table.demand(name).handle();
+        return table.require(name).handle();
     }
 
     private boolean runs(String name, int id) {

@@ -99,7 +99,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private LocalGroup localGroup(String name) {
-        return parts.table().demand(name);
+        return parts.table().require(name);
     }
 
     @Override

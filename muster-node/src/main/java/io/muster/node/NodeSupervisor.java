@@ -225,7 +225,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (parts == null || !localGroup.equals(parts.groups().get(name))) {
             return;
         }
-        localGroup.watches().look();
+        localGroup.watches().evaluate();
         PublishedStatus seen = localGroup.driver().snapshot();
         if (health.room() == LogSpace.NONE || localGroup.state().isDiverged()) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());

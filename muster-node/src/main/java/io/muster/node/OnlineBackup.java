@@ -50,7 +50,7 @@ final class OnlineBackup {
     }
 
     void snapshot(String name) {
-        LocalGroup group = parts.table().demand(name);
+        LocalGroup group = parts.table().require(name);
         if (!group.handle().isLocal()) {
             throw LocalSnapshot.refused(name, "it is placed on other nodes. Call one of them");
         }
@@ -144,13 +144,13 @@ final class OnlineBackup {
 
     /** Reads under the lock, so that the version belongs to the applied index. */
     private long version(GroupCatalog catalog) {
-        LocalGroup list = parts.table().demand(GroupIds.CATALOG_NAME);
+        LocalGroup list = parts.table().require(GroupIds.CATALOG_NAME);
         return list.state().read(catalog::version, call.remaining().toNanos());
     }
 
     /** Adds the groups that were created at run time, and returns the version of the catalog. */
     private long addCreated(GroupCatalog catalog, List<LocalGroup> groups) {
-        parts.table().demand(GroupIds.CATALOG_NAME).handle().catchUp(call.remaining());
+        parts.table().require(GroupIds.CATALOG_NAME).handle().catchUp(call.remaining());
         long version = version(catalog);
         catalog.groups().forEach((name, listed) -> {
             if (listed.deleted()) {

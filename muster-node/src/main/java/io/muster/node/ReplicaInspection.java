@@ -40,7 +40,7 @@ final class ReplicaInspection {
         LockedSection.forbid("an administration call");
         this.call = call;
         this.name = name;
-        this.group = call.parts().table().demand(name);
+        this.group = call.parts().table().require(name);
         if (!group.handle().isLocal()) {
             throw group.driver().placement().notHere();
         }

@@ -59,7 +59,7 @@ final class ShardMover {
     }
 
     void place(String group, Set<String> nodes, Duration timeout) {
-        LocalGroup shard = parts.table().demand(group);
+        LocalGroup shard = parts.table().require(group);
         if (directory == null || !shard.driver().placement().placed()) {
             throw impossible(
                     "MUSTER-0930",

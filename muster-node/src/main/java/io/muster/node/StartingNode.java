@@ -74,7 +74,8 @@ final class StartingNode implements RunningNode {
     StartingNode begin() {
         LOG.log(Level.INFO, () -> "node " + id() + ": " + missing);
         watches()
-                .forEach(each -> each.lookAt(() -> String.valueOf(notReady(null).getMessage())));
+                .forEach(
+                        each -> each.setView(() -> String.valueOf(notReady(null).getMessage())));
         worker.start();
         return this;
     }
@@ -115,11 +116,11 @@ final class StartingNode implements RunningNode {
         if (node != null) {
             return node.group(name);
         }
-        demand(name);
+        require(name);
         return new Waiting(name, null);
     }
 
-    private void demand(String name) {
+    private void require(String name) {
         if (assembly.groupNames().contains(name)) {
             return;
         }
@@ -143,7 +144,7 @@ final class StartingNode implements RunningNode {
     }
 
     private ClusterStatus nothingYet(String group) {
-        demand(group);
+        require(group);
         String reason = String.valueOf(notReady(null).getMessage());
         return new ClusterStatus(
                 id(),
@@ -189,7 +190,7 @@ final class StartingNode implements RunningNode {
     }
 
     private Watches watches(String group) {
-        demand(group);
+        require(group);
         return Objects.requireNonNull(assembly.watches().get(group));
     }
 
@@ -285,7 +286,7 @@ final class StartingNode implements RunningNode {
             try {
                 Optional<NodeStorage.Origin> origin = startupPhase.turn(nowNanos);
                 missing = startupPhase.missing();
-                watches().forEach(Watches::look);
+                watches().forEach(Watches::evaluate);
                 if (origin.isPresent()) {
                     // Frees the port for the running node.
                     close();

@@ -68,7 +68,7 @@ public final class Watches implements Conditions {
         }
     }
 
-    /** Creates the conditions of a group. The given view is used until {@link #lookAt} replaces it. */
+    /** Creates the conditions of a group. The given view is used until {@link #setView} replaces it. */
     public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView view) {
         this.notices = new NoticeHub(group, environment);
         this.group = group;
@@ -82,12 +82,12 @@ public final class Watches implements Conditions {
         return notices;
     }
 
-    public void lookAt(GroupView other) {
+    public void setView(GroupView other) {
         view = other;
     }
 
     /** Completes the watches whose condition is met, and removes finished ones. Must not be called concurrently. */
-    public void look() {
+    public void evaluate() {
         if (!open.isEmpty()) {
             GroupView now = view;
             open.removeIf(watch -> {
@@ -103,7 +103,7 @@ public final class Watches implements Conditions {
     /** Evaluates all conditions a last time, and fails the remaining watches. */
     public void close(MusterException why) {
         closed = why;
-        look();
+        evaluate();
         open.removeIf(
                 watch -> watch.future().settleFailure(why) || watch.future().settled());
     }

@@ -112,7 +112,7 @@ public record GroupFactory(
                     return view.status(name, driver.snapshot(), state, environment.nanoTime());
                 });
         handle.localWhile(driver.placement()::holds);
-        waiting.lookAt(new RunningGroupView(driver, state, view, environment));
+        waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
     }
 

@@ -81,7 +81,7 @@ public final class GroupTable {
      * @throws GroupException if it does not exist, or not here
      * @throws NotReadyException if this node does not know yet which groups there are
      */
-    public LocalGroup demand(String name) {
+    public LocalGroup require(String name) {
         LocalGroup localGroup = all.get(name);
         if (localGroup != null) {
             return localGroup;

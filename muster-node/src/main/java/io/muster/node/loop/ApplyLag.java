@@ -59,7 +59,7 @@ public final class ApplyLag {
                 false);
     }
 
-    /** Records the last contact with a leader and its commit index. See {@link #look} for {@code current}. */
+    /** Records the last contact with a leader and its commit index. See {@link #update} for {@code current}. */
     void heard(long tick, long committed, boolean current) {
         if (awayUntil != IN_TOUCH && tick > awayUntil && current) {
             awayUntil = IN_TOUCH;
@@ -74,7 +74,7 @@ public final class ApplyLag {
      * @param current whether an entry of the current term is applied; until then the leader's commit index may be too
      *     low (Raft thesis, section 6.4)
      */
-    Seen look(long applied, long committed, boolean current, long now) {
+    Seen update(long applied, long committed, boolean current, long now) {
         while (!missing.isEmpty() && missing.getFirst().upTo <= applied) {
             missing.removeFirst();
             caughtUp |= current;

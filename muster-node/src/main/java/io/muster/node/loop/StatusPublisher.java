@@ -54,7 +54,7 @@ final class StatusPublisher {
         long applied = group.state().applied();
         boolean current = group.state().term() == status.term();
         lag.heard(status.quorumContact(), status.leaderCommit(), current);
-        ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
+        ApplyLag.Seen behind = lag.update(applied, status.leaderCommit(), current, now);
         boolean recovered = applied >= recoveredAt;
         List<ClusterEvent> events = membershipEvents.since(status);
         if (!events.isEmpty()) {

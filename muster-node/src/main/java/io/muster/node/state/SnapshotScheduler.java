@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotScheduler {
     /** Below this a log is not worth a snapshot, however small the state is. */
     private static final long RATIO_BYTES_MIN = 16L << 20;
-    /** Most states of one applier that are held for the courier at a time: each may take some megabytes. */
+    /** The maximum number of captured states that wait for the snapshot thread. Each may take megabytes. */
     private static final int UNDERWAY_MAX = 2;
-    /** How many times the bytes after which a group is written out all groups may write meanwhile. */
+    /** A snapshot is due when all groups together have written this multiple of the byte threshold. */
     private static final int OTHERS = 4;
 
-    /** What has come since the last snapshot of a group. */
+    /** A group's activity since its last snapshot. */
     private static final class Due {
         private final GroupStateMachine state;
         private final SnapshotProgress progress;
@@ -54,7 +54,7 @@ public final class SnapshotScheduler {
         private long since;
         private boolean forced;
         private boolean reserved;
-        /** What the log of all groups had written then. */
+        /** The bytes that the shared log had written at the last snapshot. */
         private long logged;
 
         Due(GroupStateMachine state, SnapshotProgress progress) {
@@ -62,7 +62,7 @@ public final class SnapshotScheduler {
             this.progress = progress;
         }
 
-        /** From here on it counts anew. */
+        /** Resets the counters. */
         private void begin(long now, long written) {
             entries = 0;
             bytes = 0;
@@ -73,8 +73,8 @@ public final class SnapshotScheduler {
         }
 
         /**
-         * Whether one is under way, or no more time has passed since the last one than that took: whoever fetches it
-         * would find it gone if the next one followed at once, and nobody would ever get one of a large state.
+         * Returns whether a snapshot is in progress, or ended less than its own duration ago. Without that pause a
+         * large snapshot would be replaced before any peer could fetch it.
          */
         private boolean occupies(long now) {
             return progress.underway || now - progress.endedAt < progress.endedAt - since;
@@ -90,22 +90,17 @@ public final class SnapshotScheduler {
     private final NodeMetrics metrics;
     private final LongSupplier logged;
     private final ApplyProgress applyProgress;
-    /** Bytes of the last snapshots of all groups here, when somebody looked last. */
+    /** The total size of the latest snapshots of this applier's groups, at the last check. */
     private long sizes;
 
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
-    /** Groups that are no more, and that the courier has not heard of. */
+    /** Deleted groups that have not been reported to the snapshot thread yet. */
     private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
     /** Captured states for which the snapshot thread had no room; at most one for each group. */
     private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
-    /**
-     * For one applier.
-     *
-     * @param logged bytes that the log of all groups has written so far
-     * @param applyProgress of that applier
-     */
+    /** Creates the scheduler of one applier. {@code logged} supplies the bytes that the shared log has written. */
     public SnapshotScheduler(
             SnapshotStore store,
             MusterConfig.Snapshots config,
@@ -123,7 +118,7 @@ public final class SnapshotScheduler {
         this.applyProgress = applyProgress;
     }
 
-    /** After so much time something may be due in a group that nobody calls. */
+    /** Returns the interval after which an idle group may need a snapshot. */
     long intervalNanos() {
         return config.interval().toNanos();
     }
@@ -138,7 +133,7 @@ public final class SnapshotScheduler {
         return known;
     }
 
-    /** Entries were applied. */
+    /** Counts applied entries, and takes a snapshot if one is due. */
     void applied(ApplyTask.Entries task, long now) {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
@@ -168,23 +163,23 @@ public final class SnapshotScheduler {
         return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
     }
 
-    /** A snapshot has taken the place of the state: one of another node, or that from which a start goes on. */
+    /** Resets a group's counters after its state was restored from a snapshot. */
     void restored(int group, GroupStateMachine state, SnapshotMark mark, long now) {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
         due.progress.tail = mark;
     }
 
-    /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
+    /** Deletes a group's snapshots once the snapshot thread has finished its work on them. */
     void forget(int group, Runnable then) {
         groups.remove(group);
         gone.addLast(new Gone(group, then));
     }
 
     /**
-     * Time has passed.
+     * Takes the snapshots that have become due.
      *
-     * @return whether a snapshot is due that has to wait until the courier is done with the last one
+     * @return whether a due snapshot must wait for the snapshot thread
      */
     boolean look(long now) {
         while (!unsent.isEmpty() && snapshotWorker.offer(unsent.getFirst())) {
@@ -198,7 +193,7 @@ public final class SnapshotScheduler {
         boolean waits = false;
         int room = room();
         long written = logged.getAsLong();
-        // whoever has much to write out does so more rarely: else the snapshots of all would outweigh the log
+        // Larger states are saved less often, so that snapshots do not write more than the log.
         long others = Math.max(OTHERS * config.bytes(), config.logRatio() * sizes);
         long held = 0;
         for (var each : groups.entrySet()) {
@@ -277,13 +272,13 @@ public final class SnapshotScheduler {
             return;
         }
         SnapshotMark mark = due.state.mark();
-        // what was not saved must not shorten the log
+        // The log must not be compacted unless this snapshot succeeds.
         due.progress.tail = null;
         due.progress.underway = true;
         try {
             StateWriter frozen = due.state.freeze();
             if (frozen != null) {
-                // a courier with so much to do gets it the next time
+                // If the snapshot thread's queue is full, this snapshot is skipped.
                 if (!send(new SnapshotTask.Save(group, mark, due.progress, frozen), due)) {
                     due.progress.end();
                 }
@@ -300,7 +295,7 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** Writes a state that cannot be taken hold of; null if that did not go well. */
+    /** Writes a state that cannot be frozen. Returns null on failure. */
     private @Nullable SnapshotWriter written(int group, SnapshotMark mark, Due due) {
         SnapshotWriter writer;
         try {
@@ -320,7 +315,7 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** How many more states may be held beside the present ones. */
+    /** Returns how many more snapshots may be in progress. */
     private int room() {
         int room = UNDERWAY_MAX;
         for (Due due : groups.values()) {

@@ -37,7 +37,7 @@ public final class DiskSpaceMonitor {
     }
 
     /** Checks the free space, updates the status, and logs changes. Must not be called concurrently. */
-    void look() {
+    void check() {
         long capacity;
         long free;
         try {

@@ -49,7 +49,7 @@ public final class LogMaintenance implements Duty {
     public int doWork(long nowNanos) {
         ShortTasks.PROCESS.retry();
         checkFiles.run();
-        diskMonitor.look();
+        diskMonitor.check();
         try {
             log.prepare();
             health.nextSegment();

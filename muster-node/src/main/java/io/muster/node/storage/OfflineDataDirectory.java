@@ -71,7 +71,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     @Override
     public List<Finding> verify() {
-        return locked(() -> DirectoryLock.takeToRead(directory), this::look);
+        return locked(() -> DirectoryLock.takeToRead(directory), this::inspect);
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class OfflineDataDirectory implements DataDirectory {
      *     peers exist
      */
     public Repair repair(boolean others) {
-        return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> repair(look(), others));
+        return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> repair(inspect(), others));
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     private NewCluster newCluster(String confirmation) {
-        for (Finding finding : look()) {
+        for (Finding finding : inspect()) {
             if (finding.meaning() == Meaning.LOST || finding.meaning() == Meaning.BLOCKED) {
                 throw failed(
                         StorageException.Reason.CORRUPT,
@@ -223,7 +223,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         return new ReadOnlyDevice(storage.files(new ReadOnlyDevice(directory)));
     }
 
-    private List<Finding> look() {
+    private List<Finding> inspect() {
         LogDevice device = untouched();
         LogCheck log = new LogCheck(device);
         List<Finding> findings = new ArrayList<>();
@@ -240,7 +240,7 @@ public final class OfflineDataDirectory implements DataDirectory {
             }
             if (log.cluster().isPresent()) {
                 try (SnapshotStore snapshots = snapshots(device, log.cluster().get())) {
-                    lookAt(snapshots, bases, findings);
+                    inspectSnapshots(snapshots, bases, findings);
                 }
             }
         } catch (LogDamagedException e) {
@@ -255,7 +255,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /** By the same rule as at start: an intact snapshot must reach to where the log begins. */
-    private static void lookAt(SnapshotStore snapshots, Map<Integer, Long> bases, List<Finding> findings) {
+    private static void inspectSnapshots(SnapshotStore snapshots, Map<Integer, Long> bases, List<Finding> findings) {
         boolean lost = any(findings, Meaning.LOST);
         Set<Integer> groups = new TreeSet<>(bases.keySet());
         groups.addAll(snapshots.groups());

@@ -87,19 +87,19 @@ class WatchesTest {
     void aConditionCompletesWhenItIsMetAndCanBeAskedForAgain() {
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> ready = watches.online();
-        watches.look();
+        watches.evaluate();
         assertFalse(leads.isDone());
         scene.leadingTerm = 7;
-        watches.look();
+        watches.evaluate();
         assertEquals(7, leads.join());
         assertFalse(ready.isDone());
         scene.leadingTerm = 0;
         CompletableFuture<Long> again = watches.isLeader();
-        watches.look();
+        watches.evaluate();
         assertFalse(again.isDone());
         scene.leadingTerm = 9;
         scene.reason = null;
-        watches.look();
+        watches.evaluate();
         assertEquals(9, again.join());
         assertEquals("n1", ready.join());
         assertEquals(0, watches.open());
@@ -110,12 +110,12 @@ class WatchesTest {
         scene.leader = "n2";
         CompletableFuture<String> changed = watches.leaderChanged();
         scene.leader = null;
-        watches.look();
+        watches.evaluate();
         scene.leader = "n2";
-        watches.look();
+        watches.evaluate();
         assertEquals(1, watches.open());
         scene.leader = "n3";
-        watches.look();
+        watches.evaluate();
         assertEquals("n3", changed.join());
     }
 
@@ -124,10 +124,10 @@ class WatchesTest {
         CompletableFuture<Long> tenth = watches.applied().reaches(10);
         CompletableFuture<Long> committed = watches.committed().reaches(1);
         scene.applied = 9;
-        watches.look();
+        watches.evaluate();
         assertFalse(tenth.isDone());
         scene.applied = 12;
-        watches.look();
+        watches.evaluate();
         assertEquals(12, tenth.join());
         assertFalse(committed.isDone());
     }
@@ -137,9 +137,9 @@ class WatchesTest {
     }
 
     /** Evaluates the watches until a future completes, because predicates run on another thread. */
-    private void lookUntil(CompletableFuture<?> done) {
+    private void evaluateUntil(CompletableFuture<?> done) {
         Await.until("met", () -> {
-            watches.look();
+            watches.evaluate();
             return done.isDone();
         });
     }
@@ -153,17 +153,17 @@ class WatchesTest {
         assertEquals(0, watches.open());
 
         CompletableFuture<List<Member>> enough = voters.atLeast(2);
-        watches.look();
+        watches.evaluate();
         assertEquals(1, watches.open());
         scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.VOTER));
-        lookUntil(enough);
+        evaluateUntil(enough);
         assertEquals(scene.members, enough.join());
         CompletableFuture<List<Member>> few = voters.fewerThan(1);
         assertFalse(few.isDone());
         scene.members = List.of();
-        lookUntil(few);
+        evaluateUntil(few);
         assertEquals(List.of(), few.join());
-        watches.look();
+        watches.evaluate();
         assertEquals(0, watches.open());
         assertThrows(IllegalArgumentException.class, () -> voters.fewerThan(0), "that would never be");
     }
@@ -177,13 +177,13 @@ class WatchesTest {
         CompletableFuture<List<Member>> later = faulty.atLeast(1);
         CompletableFuture<Long> leads = watches.isLeader();
         scene.members = List.of(member("n1", Member.Role.VOTER));
-        lookUntil(later);
+        evaluateUntil(later);
         for (CompletableFuture<?> each : List.of(later, faulty.atLeast(1))) {
             assertEquals(
                     thrown, assertThrows(CompletionException.class, each::join).getCause());
         }
         scene.leadingTerm = 7;
-        watches.look();
+        watches.evaluate();
         assertEquals(7, leads.join());
     }
 
@@ -203,12 +203,12 @@ class WatchesTest {
                 })
                 .atLeast(1);
         scene.members = List.of(member("n1", Member.Role.VOTER));
-        watches.look();
+        watches.evaluate();
         assertTrue(entered.await(1, TimeUnit.MINUTES));
         CompletableFuture<Long> leads = watches.isLeader();
         scene.leadingTerm = 7;
-        watches.look();
-        watches.look();
+        watches.evaluate();
+        watches.evaluate();
         assertEquals(7, leads.join());
         assertEquals(1, calls.get(), "not asked again before it has answered");
         gate.countDown();
@@ -222,7 +222,7 @@ class WatchesTest {
         CompletableFuture<Long> patient = watches.isLeader();
         cancelled.cancel(false);
         assertThrows(CompletionException.class, late::join);
-        watches.look();
+        watches.evaluate();
         assertEquals(1, watches.open());
         assertFalse(patient.isDone());
     }
@@ -237,7 +237,7 @@ class WatchesTest {
                 assertThrows(CompletionException.class, () -> watches.isLeader().join());
         assertInstanceOf(OverloadedException.class, refused.getCause());
         all.get(0).cancel(false);
-        watches.look();
+        watches.evaluate();
         assertFalse(watches.isLeader().isDone());
         assertEquals(10_000, watches.open());
     }
@@ -262,7 +262,7 @@ class WatchesTest {
         NoQuorumException none =
                 assertThrows(NoQuorumException.class, () -> watches.awaitLeader(Duration.ofMillis(20)));
         assertTrue(String.valueOf(none.getMessage()).contains("nobody leads"), none::getMessage);
-        watches.look();
+        watches.evaluate();
         assertEquals(0, watches.open());
         watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
         assertThrows(NotReadyException.class, () -> watches.awaitLeader(Duration.ofMinutes(1)));

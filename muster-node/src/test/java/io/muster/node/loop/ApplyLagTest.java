@@ -12,14 +12,16 @@ class ApplyLagTest {
 
     @Test
     void aStateHasCaughtUpOnceItHoldsWhatWasCommittedWhenItHeardOfALeader() {
-        assertEquals(new Seen(0, 0, false), lag.look(0, 0, true, 9), "without a log every term is the present one");
-        assertEquals(new Seen(0, 0, false), lag.look(5, 0, true, 10), "no leader has said anything");
-        assertEquals(new Seen(11, 20, false), lag.look(5, 20, true, 11));
-        assertEquals(new Seen(11, 30, false), lag.look(19, 30, true, 12));
-        assertEquals(new Seen(12, 30, true), lag.look(20, 30, true, 13), "under load there is always something new");
-        assertEquals(new Seen(0, 0, true), lag.look(30, 30, true, 14));
+        assertEquals(new Seen(0, 0, false), lag.update(0, 0, true, 9), "without a log every term is the present one");
+        assertEquals(new Seen(0, 0, false), lag.update(5, 0, true, 10), "no leader has said anything");
+        assertEquals(new Seen(11, 20, false), lag.update(5, 20, true, 11));
+        assertEquals(new Seen(11, 30, false), lag.update(19, 30, true, 12));
+        assertEquals(new Seen(12, 30, true), lag.update(20, 30, true, 13), "under load there is always something new");
+        assertEquals(new Seen(0, 0, true), lag.update(30, 30, true, 14));
         assertEquals(
-                new Seen(15, 31, true), lag.look(30, 31, false, 15), "that a little is missing again changes nothing");
+                new Seen(15, 31, true),
+                lag.update(30, 31, false, 15),
+                "that a little is missing again changes nothing");
     }
 
     /** Guards against: a node that is far behind repeatedly reports ready. */
@@ -28,35 +30,35 @@ class ApplyLagTest {
         // entry n is committed at time n, and applied at time 3n
         for (long now = 3; now < 30_000; now++) {
             long oldest = now / 3 + 1;
-            long since = lag.look(now / 3, now, true, now).since();
+            long since = lag.update(now / 3, now, true, now).since();
             assertTrue(since <= Math.max(3, oldest) && since >= oldest * 9 / 10, since + " at " + now);
         }
     }
 
     @Test
     void newTermDoesNotResetTheLag() {
-        lag.look(5, 20, true, 10);
-        assertEquals(10, lag.look(5, 0, false, 500).since());
-        assertEquals(10, lag.look(6, 21, false, 600).since());
+        lag.update(5, 20, true, 10);
+        assertEquals(10, lag.update(5, 0, false, 500).since());
+        assertEquals(10, lag.update(6, 21, false, 600).since());
     }
 
     @Test
     void pausedNodeMustApplyAFreshCommitIndexToBeCaughtUp() {
-        assertTrue(lag.look(5, 5, true, 1).caughtUp());
+        assertTrue(lag.update(5, 5, true, 1).caughtUp());
         lag.away(100);
         lag.heard(100, 5, true);
-        assertFalse(lag.look(5, 5, true, 2).caughtUp(), "that may have lain in a socket");
+        assertFalse(lag.update(5, 5, true, 2).caughtUp(), "that may have lain in a socket");
         lag.heard(101, 5, false);
-        assertFalse(lag.look(5, 5, false, 3).caughtUp(), "a new leader tells what it knew before");
+        assertFalse(lag.update(5, 5, false, 3).caughtUp(), "a new leader tells what it knew before");
         lag.heard(102, 20, true);
-        assertFalse(lag.look(19, 20, true, 4).caughtUp());
+        assertFalse(lag.update(19, 20, true, 4).caughtUp());
         lag.heard(103, 30, true);
-        assertTrue(lag.look(20, 30, true, 5).caughtUp());
+        assertTrue(lag.update(20, 30, true, 5).caughtUp());
     }
 
     @Test
     void nodeWithoutUnappliedCommitsIsCaughtUpAtOnce() {
-        assertEquals(new Seen(0, 0, false), lag.look(7, 7, false, 10), "a new leader tells what it knew before");
-        assertEquals(new Seen(0, 0, true), lag.look(8, 8, true, 10));
+        assertEquals(new Seen(0, 0, false), lag.update(7, 7, false, 10), "a new leader tells what it knew before");
+        assertEquals(new Seen(0, 0, true), lag.update(8, 8, true, 10));
     }
 }

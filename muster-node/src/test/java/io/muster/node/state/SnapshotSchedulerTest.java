@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A group that is hardly written, beside others that are. */
+/** Snapshots of a mostly idle group that shares its log with busy groups. */
 class SnapshotSchedulerTest {
     private static final long BYTES = 1 << 20;
     private static final MusterConfig.Snapshots CONFIG =
             new MusterConfig.Snapshots(1_000, BYTES, 4, Duration.ofHours(1), 100, 1 << 30);
 
-    private final WakeSignal courierBell = new WakeSignal();
-    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, courierBell);
+    private final WakeSignal workerSignal = new WakeSignal();
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, workerSignal);
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new WakeSignal());
     private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
     private long logged;
@@ -88,7 +88,7 @@ class SnapshotSchedulerTest {
         assertEquals(1, loop.drain(event -> {}), "without anything new what it has kept for followers goes as well");
     }
 
-    /** The applier may not look once while it is under way: it writes the state itself, or nobody calls. */
+    /** The applier may run no check during a snapshot, because it is idle or writes the state itself. */
     @Test
     void theNextOneWaitsAsLongAsTheLastOneTook() {
         write(1_000);
@@ -106,19 +106,19 @@ class SnapshotSchedulerTest {
     void aCourierWhoIsThroughAtOnceGetsTheNextOneToo() {
         WitnessState frozen = new WitnessState("g");
         List<SnapshotTask> saved = new ArrayList<>();
-        courierBell.wakeBy(() -> snapshotWorker.drain(task -> {
+        workerSignal.wakeBy(() -> snapshotWorker.drain(task -> {
             saved.add(task);
             ((SnapshotTask.Save) task).due.end();
         }));
         for (int round = 1; round <= 2; round++) {
-            courierBell.sleep();
+            workerSignal.sleep();
             write(frozen, 1_000);
             assertEquals(round, saved.size());
         }
     }
 
     @Test
-    void whoeverHasMuchToWriteOutDoesSoMoreRarely() {
+    void largeStateIsSavedLessOften() {
         write(1);
         logged += 4 * BYTES;
         scheduler.look(0);

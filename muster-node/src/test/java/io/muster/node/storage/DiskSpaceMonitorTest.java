@@ -32,10 +32,10 @@ class DiskSpaceMonitorTest {
     }
 
     /** Checks a disk of 1000 MiB with the given free space. */
-    private void look(long freeMebibytes) {
+    private void check(long freeMebibytes) {
         disk.capacity(1000 * MIB);
         disk.room(freeMebibytes * MIB);
-        diskMonitor.look();
+        diskMonitor.check();
     }
 
     private long free() {
@@ -44,19 +44,19 @@ class DiskSpaceMonitorTest {
 
     @Test
     void warningStartsBelowTheWatermarkAndClearsWithHysteresis() {
-        look(50);
+        check(50);
         assertNull(health.warning(), "at the mark");
-        look(49);
+        check(49);
         assertEquals(
                 "MUSTER-0205 only 4.9% of the disk of /data/n1 is free, 49 MiB, and muster.disk.low-watermark is 5%:"
                         + " free some space there before the log needs it",
                 health.warning());
         assertEquals(49 * MIB, free());
-        look(59);
+        check(59);
         assertTrue(String.valueOf(health.warning()).contains("5.9%"), "a little more is not enough, and it is told");
-        look(60);
+        check(60);
         assertNull(health.warning());
-        look(50);
+        check(50);
         assertNull(health.warning(), "from above it counts from the mark on");
     }
 
@@ -64,11 +64,11 @@ class DiskSpaceMonitorTest {
     void onlyChangesAreLogged() {
         try (LogLines lines = new LogLines()) {
             for (int free : new int[] {200, 40, 30, 55, 40, 200, 200}) {
-                look(free);
+                check(free);
             }
             assertEquals(1, lines.with("MUSTER-0205 only").size());
             assertEquals(1, lines.with("MUSTER-0205 is over").size());
-            look(10);
+            check(10);
             assertEquals(2, lines.with("MUSTER-0205 only").size());
         }
     }
@@ -76,9 +76,9 @@ class DiskSpaceMonitorTest {
     @Test
     void otherWarningsStay() {
         health.warning("MUSTER-0606 one survivor");
-        look(1);
+        check(1);
         assertTrue(String.valueOf(health.warning()).startsWith("MUSTER-0606 one survivor. MUSTER-0205 only"));
-        look(500);
+        check(500);
         assertEquals("MUSTER-0606 one survivor", health.warning());
     }
 
@@ -86,21 +86,21 @@ class DiskSpaceMonitorTest {
     @Test
     void fullDiskIsNotMistakenForUnknownFreeSpace() {
         disk.capacity(1000 * MIB);
-        diskMonitor.look();
+        diskMonitor.check();
         assertNotNull(health.warning());
         assertEquals(0, free());
     }
 
     @Test
     void unknownCapacityOrZeroWatermarkGivesNoWarning() {
-        diskMonitor.look();
+        diskMonitor.check();
         assertEquals(-1, free());
         disk.room(0);
-        diskMonitor.look();
+        diskMonitor.check();
         assertNull(health.warning(), "little room, but of how much?");
         assertEquals(0, free());
         disk.capacity(1000 * MIB);
-        markedAt(0).look();
+        markedAt(0).check();
         assertNull(health.warning());
     }
 
@@ -114,7 +114,7 @@ class DiskSpaceMonitorTest {
             }
         });
         for (int free : new int[] {200, 10, 200, 200, 40, 30, 20, 55, 200, 300, 400}) {
-            look(free);
+            check(free);
         }
         assertEquals(List.of("true 30/1000", "false 300/1000"), events);
     }

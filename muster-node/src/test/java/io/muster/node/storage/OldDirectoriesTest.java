@@ -152,12 +152,12 @@ class OldDirectoriesTest {
         for (Path archive : archives) {
             Path directory = temp.resolve(String.valueOf(archive.getFileName()));
             unpack(archive, directory);
-            demand(new FileDevice(directory), archive.toString());
-            demand(new FileDevice(directory), archive + ", after this version has used it");
+            assertContent(new FileDevice(directory), archive.toString());
+            assertContent(new FileDevice(directory), archive + ", after this version has used it");
         }
     }
 
-    private static void demand(LogDevice device, String name) throws IOException {
+    private static void assertContent(LogDevice device, String name) throws IOException {
         try (SegmentedLog log = open(device)) {
             Restored one = log.restored(1);
             assertEquals(new HardState(3, 43, 190), one.hardState(), name);
