@@ -460,6 +460,7 @@ public final class ConfigKeys {
         List<Key> keys = new ArrayList<>();
         keys.add(TelemetryKeys.SAMPLE_EVERY);
         keys.add(ClockKeys.MAX_SKEW);
+        keys.add(ClockKeys.PROBE_INTERVAL);
         keys.add(LeaderKeys.BALANCE);
         keys.addAll(SecurityKeys.ALL);
         keys.addAll(ManagementKeys.ALL);

@@ -52,11 +52,12 @@ class DeploymentFilesTest {
 
     @Test
     void everyMetricExistsOnARunningNode() throws IOException {
-        Set<String> names = find(
-                "(muster_[a-z_]+)",
-                FILES.resolve("alerts.yaml"),
-                FILES.resolve("grafana-dashboard.json"),
-                Path.of("../src/site/markdown/telemetry.md"));
+        Set<String> names =
+                find("(muster_[a-z_]+)", FILES.resolve("alerts.yaml"), FILES.resolve("grafana-dashboard.json"));
+        // MetricsCatalogRealTimeTest compares the page's catalog with a whole cluster.
+        String prose =
+                Files.readString(Path.of("../src/site/markdown/telemetry.md")).split("## Catalog", -1)[0];
+        Pattern.compile("muster_[a-z_]+").matcher(prose).results().forEach(name -> names.add(name.group()));
         // Only a node with a certificate has this one.
         names.remove("muster_tls_certificate_expiry_seconds");
         // This module cannot start the services, which add metrics of their own.

@@ -91,7 +91,7 @@ final class EntityBinding implements ServiceBinding {
         clients.forEach(site -> checkClient(site, inspection.problems()));
         // No error, because the application may register that type at run time.
         for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
-            inspection.problems().warning(1640, key, "names no @ClusterEntity. Use one of " + types.keySet());
+            inspection.problems().warning(1639, key, "names no @ClusterEntity. Use one of " + types.keySet());
         }
     }
 

@@ -7,6 +7,7 @@ import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.RoundTripTime;
 import io.muster.wire.DirectCall;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,25 +25,29 @@ import java.util.function.LongSupplier;
 final class MemberProbes {
     static final String TOPIC = "muster.member";
 
-    private static final int PERIOD_MILLIS = 2000;
-    private static final long PERIOD_NANOS = PERIOD_MILLIS * 1_000_000L;
-    private static final long CHECK_NANOS = PERIOD_NANOS / 8;
+    private static final int TIMEOUT_MILLIS = 2000;
+    private static final long TIMEOUT_NANOS = TIMEOUT_MILLIS * 1_000_000L;
+    private static final long CHECK_NANOS = TIMEOUT_NANOS / 8;
 
     private record Probe(long token, long sentAt, RoundTripTime roundTrip, boolean answered) {}
 
+    private final long intervalNanos;
     private final FailureDetector members;
     private final MemberLabels labels;
     private final LongSupplier tokens;
     private final BiPredicate<Long, DirectCall.Request> sender;
     private final Map<Long, Probe> latest = new HashMap<>();
-    private Set<String> announced = Set.of();
+    private Set<String> announced;
     private long checkedAt;
 
     MemberProbes(
+            Duration interval,
             FailureDetector members,
             MemberLabels labels,
             LongSupplier tokens,
             BiPredicate<Long, DirectCall.Request> sender) {
+        this.intervalNanos = interval.toNanos();
+        this.announced = labels.own();
         this.members = members;
         this.labels = labels;
         this.tokens = tokens;
@@ -58,10 +63,10 @@ final class MemberProbes {
         Set<String> own = labels.own();
         boolean changed = !own.equals(announced);
         announced = own;
-        latest.values()
-                .removeIf(probe -> changed
-                        || now - probe.sentAt >= PERIOD_NANOS
-                        || (probe.answered && !probe.roundTrip.isSettled()));
+        if (!changed && intervalNanos == 0) {
+            return;
+        }
+        latest.values().removeIf(probe -> changed || isDue(probe, now));
         members.forEachAlive((peer, roundTrip) -> {
             if (!latest.containsKey(peer)) {
                 send(peer, new Probe(tokens.getAsLong(), now, roundTrip, false));
@@ -69,9 +74,15 @@ final class MemberProbes {
         });
     }
 
+    private boolean isDue(Probe last, long now) {
+        return last.answered
+                ? now - last.sentAt >= intervalNanos || !last.roundTrip.isSettled()
+                : now - last.sentAt >= TIMEOUT_NANOS;
+    }
+
     private void send(long peer, Probe probe) {
         byte[] body = String.join(" ", announced).getBytes(StandardCharsets.UTF_8);
-        if (sender.test(peer, DirectCall.Request.of(probe.token, PERIOD_MILLIS, TOPIC, body))) {
+        if (sender.test(peer, DirectCall.Request.of(probe.token, TIMEOUT_MILLIS, TOPIC, body))) {
             latest.put(peer, probe);
         }
     }
@@ -93,7 +104,7 @@ final class MemberProbes {
     /** Takes a sample if a response belongs to a probe. One that has waited out a pause is no sample. */
     void onResponse(long peer, long token, long now) {
         Probe probe = latest.get(peer);
-        if (probe != null && probe.token == token && !probe.answered && now - probe.sentAt < PERIOD_NANOS) {
+        if (probe != null && probe.token == token && !probe.answered && now - probe.sentAt < TIMEOUT_NANOS) {
             probe.roundTrip.add(now - probe.sentAt);
             latest.put(peer, new Probe(token, probe.sentAt, probe.roundTrip, true));
         }

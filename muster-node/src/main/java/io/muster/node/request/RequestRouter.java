@@ -1,5 +1,6 @@
 package io.muster.node.request;
 
+import io.muster.ConfigKeys;
 import io.muster.RequestException.Reason;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
@@ -86,6 +87,9 @@ public final class RequestRouter {
         this.origin = environment.nanoTime();
         this.ids = new AtomicLong(incarnation ^ origin);
         this.probes = new MemberProbes(
+                node.config()
+                        .duration(ConfigKeys.named("muster.members.probe-interval"))
+                        .orElseThrow(),
                 node.failureDetector(),
                 node.peerAdmission().peerRegistry().labels(),
                 ids::incrementAndGet,

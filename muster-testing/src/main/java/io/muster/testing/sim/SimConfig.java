@@ -13,7 +13,7 @@ final class SimConfig {
 
     private SimConfig() {}
 
-    static MusterConfig of(SimOptions options, String node, boolean joins) {
+    private static MusterConfig parse(SimOptions options, String node, boolean joins) {
         Map<String, String> keys = new TreeMap<>();
         keys.put("muster.preset", "testing");
         keys.put("muster.node.id", node);
@@ -22,6 +22,8 @@ final class SimConfig {
         keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
         // Wrong clocks must reach log time here, so that the checkers see what they do to sessions.
         keys.put("muster.clock.max-skew", System.getProperty("muster.sim.max-skew", "366d"));
+        // Probes are no part of the protocol. Simulations of applications and services send them.
+        keys.put("muster.members.probe-interval", "0s");
         keys.put("muster.bootstrap.join", joins ? "true" : "auto");
         keys.put("muster.role", node.equals("n" + options.witness()) ? "witness" : "voter");
         if (options.nodes() > 1) {
@@ -36,7 +38,11 @@ final class SimConfig {
             }
             keys.put("muster.peers", peers.toString());
         }
-        MusterConfig read = MusterConfig.read(keys::get, keys.keySet()).orThrow();
+        return MusterConfig.read(keys::get, keys.keySet()).orThrow();
+    }
+
+    static MusterConfig of(SimOptions options, String node, boolean joins) {
+        MusterConfig read = parse(options, node, joins);
         MusterConfig.Limits limits = read.limits();
         return new MusterConfig(
                 read.preset(),

@@ -184,7 +184,18 @@ final class Shards {
         if (!holds) {
             sizes.put(id, new Size(bytes, Waits.deadline(node.host(), Driver.IDLE)));
         }
-        return bytes + more <= maxBytes;
+        return bytes + more <= maxBytes || (holds && leadingTerm(id) == 0 && hasRoomAfterCatchUp(id, more));
+    }
+
+    /** A follower may not have applied the entry with which its caller has just freed space. */
+    private boolean hasRoomAfterCatchUp(ShardId id, long more) {
+        Replica replica = replica(id);
+        try {
+            return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, replica.state()::bytes) + more
+                    <= maxBytes;
+        } catch (MusterException noQuorum) {
+            return false;
+        }
     }
 
     /** Adds a shard, before this object is shared. */
