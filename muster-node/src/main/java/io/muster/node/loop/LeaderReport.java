@@ -23,7 +23,10 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
                 new EntryId(leading.commit(), leading.term()),
                 leading.membership(),
                 leading.membershipIndex() <= leading.commit()
-                        && !leading.membership().electorate().joint());
+                        && !leading.membership().electorate().joint()
+                        // Until its next heartbeat, the leader would refill the log of a removed node that drops it.
+                        && leading.peers().stream()
+                                .allMatch(peer -> leading.membership().member(peer.peer()) != null));
     }
 
     /** Returns whether a node is certainly no member as of {@link #commit}. */
