@@ -109,13 +109,14 @@ class DocumentationTest {
     }
 
     @Test
-    void everyPageIsInTheReadmeTable() throws IOException {
-        List<String> rows = Files.readAllLines(ROOT.resolve("README.md")).stream()
+    void everyPageIsInTheIndex() throws IOException {
+        List<String> rows = Files.readAllLines(ROOT.resolve(MANUAL).resolve("index.md")).stream()
                 .filter(line -> line.startsWith("| ["))
                 .toList();
         try (Stream<Path> pages = Files.list(ROOT.resolve(MANUAL))) {
-            List<String> missing = pages.map(page -> page.getFileName() + (Files.isDirectory(page) ? "/" : ""))
-                    .filter(name -> rows.stream().noneMatch(row -> row.contains("(" + MANUAL + "/" + name + ")")))
+            List<String> missing = pages.map(page -> page.getFileName() + (Files.isDirectory(page) ? "/index.md" : ""))
+                    .filter(name -> !name.equals("index.md"))
+                    .filter(name -> rows.stream().noneMatch(row -> row.contains("(" + name + ")")))
                     .sorted()
                     .toList();
             assertEquals(List.of(), missing);
