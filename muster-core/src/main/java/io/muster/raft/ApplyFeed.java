@@ -19,11 +19,7 @@ final class ApplyFeed {
     private long applied;
     private boolean fetching;
 
-    /**
-     * A feed that goes on behind what is applied.
-     *
-     * @param from last index that the state machine holds already, from a snapshot
-     */
+    /** Creates a feed that resumes after {@code from}, the last index restored from a snapshot. */
     ApplyFeed(LogTail log, long bytesMax, long from) {
         this.log = log;
         this.bytesMax = bytesMax;
@@ -31,7 +27,7 @@ final class ApplyFeed {
         this.applied = from;
     }
 
-    /** The state machine is replaced by a snapshot; what was being read for it is of no use any more. */
+    /** Resumes after a restored snapshot and abandons any fetch in progress. */
     void restore(long index) {
         handed = index;
         fetching = false;
@@ -45,7 +41,7 @@ final class ApplyFeed {
         return outstandingBytes;
     }
 
-    /** Hands over what may be applied now. */
+    /** Passes entries up to the given index to the state machine, within the byte limit. */
     void advance(long upTo, Effects effects) {
         while (handed < upTo && !fetching && outstandingBytes < bytesMax) {
             long room = bytesMax - outstandingBytes;
@@ -63,7 +59,7 @@ final class ApplyFeed {
     void fetched(List<Entry> entries, long upTo, Effects effects) {
         Entry first = entries.getFirst();
         if (!fetching || first.index() <= handed) {
-            // asked for before a snapshot took its place
+            // This fetch was requested before a snapshot was restored.
             return;
         }
         fetching = false;
@@ -85,7 +81,7 @@ final class ApplyFeed {
         effects.add(new Effect.Apply(entries));
     }
 
-    /** The state machine got this far. */
+    /** Records that the state machine has applied all entries up to the index. */
     void applied(long index) {
         Invariant.check(
                 index >= applied && index <= handed,

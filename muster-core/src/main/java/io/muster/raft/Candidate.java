@@ -14,7 +14,7 @@ final class Candidate implements RoleState {
     private final long round;
     private final Tally tally;
     private long deadline;
-    // own vote counts when this write is durable
+    // The candidate's own vote counts once the write with this sequence number is durable.
     private final long voteSequence;
 
     private Candidate(ReplicaState state, boolean pre, boolean asked) {
@@ -28,7 +28,7 @@ final class Candidate implements RoleState {
         state.restUntil = ReplicaState.NEVER;
     }
 
-    /** Starts a round that asks only; a single voter goes straight on. */
+    /** Starts a pre-vote. A sole voter proceeds directly to the election. */
     static RoleState preVote(ReplicaState state) {
         state.leader = 0;
         Candidate candidate = new Candidate(state, true, false);
@@ -41,7 +41,7 @@ final class Candidate implements RoleState {
         return candidate;
     }
 
-    /** Asks for votes in a new term, at once if the leader has {@code asked} for it. */
+    /** Starts an election in a new term. {@code asked} is true if the leader requested it for a transfer. */
     static RoleState campaign(ReplicaState state, boolean asked) {
         state.enterTerm(state.term() + 1);
         state.vote(state.config.self());
@@ -54,7 +54,7 @@ final class Candidate implements RoleState {
     private void ask() {
         for (long voter : state.electorate().keys()) {
             if (voter != state.config.self()) {
-                // a request tells the own term, which must not be forgotten once told (S11)
+                // A request reveals this node's term, so the term must be durable first (S11).
                 state.effects.sendWhenDurable(
                         new Message.Vote(
                                 state.config.group(),
@@ -173,7 +173,7 @@ final class Candidate implements RoleState {
 
     @Override
     public RoleState onReachable(long peer) {
-        // it may have missed the question; it asks as well now, and one of the two must be the first
+        // The peer may have missed the request and may campaign too. Retry soon, in the group's voter order.
         if (pre) {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
             long turn = state.now() + state.drawTurnTicks();
@@ -200,16 +200,16 @@ final class Candidate implements RoleState {
 
     @Override
     public void onSilent(long peer, boolean silent) {
-        // it waits for nobody in particular
+        // A candidate does not depend on any particular peer.
     }
 
     @Override
     public void onDisturbed(long by) {
-        // it does not rest
+        // A candidate is never quiescent.
     }
 
     @Override
     public void leave() {
-        // nobody waits for a candidate
+        // A candidate has no pending requests.
     }
 }

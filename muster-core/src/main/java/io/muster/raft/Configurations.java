@@ -19,14 +19,14 @@ final class Configurations {
     }
 
     private final Deque<Placed> placed = new ArrayDeque<>();
-    // the last of them: every step asks for it several times
+    // Caches the last element, which every step reads several times.
     private Placed latest;
 
     /**
-     * What a restart has found.
+     * Initializes the configurations from the recovered log.
      *
      * @param base membership before the first entry of the log
-     * @param covered entry up to which it is known to hold, {@link EntryId#ZERO} if it never was one
+     * @param covered last entry to which {@code base} is known to apply, or {@link EntryId#ZERO}
      * @param entries the configuration entries of the log
      */
     Configurations(Membership base, EntryId covered, List<Entry> entries) {
@@ -40,7 +40,7 @@ final class Configurations {
         return latest.membership;
     }
 
-    /** Entry of the configuration in force, or a later one up to which it holds. */
+    /** Returns the entry of the current configuration, or the last entry of the snapshot that contains it. */
     EntryId latestEntry() {
         return latest.entry;
     }
@@ -55,7 +55,7 @@ final class Configurations {
         return latestIndex() <= commit ? latest() : at(commit);
     }
 
-    /** Who they were by the entries up to an index; the oldest that is known if that is later. */
+    /** Returns the membership at an index, or the oldest known membership if the index precedes it. */
     Membership at(long index) {
         Membership found = placed.getFirst().membership;
         for (Placed each : placed) {
@@ -74,7 +74,7 @@ final class Configurations {
         }
     }
 
-    /** Everything from an index on was cut off. */
+    /** Drops the configurations at or after a truncated index. */
     void truncated(long from) {
         while (latestIndex() >= from) {
             placed.removeLast();
@@ -82,7 +82,7 @@ final class Configurations {
         }
     }
 
-    /** Nobody will ask about what was before an index again. */
+    /** Drops the configurations that were superseded at or before the index. */
     void forgetBefore(long index) {
         while (placed.size() > 1 && second().index() <= index) {
             placed.removeFirst();

@@ -33,7 +33,7 @@ final class Durability {
         return durableIndex;
     }
 
-    /** How many writes wait for their report. */
+    /** Returns the number of writes not yet reported durable. */
     int unreported() {
         return pending.size();
     }

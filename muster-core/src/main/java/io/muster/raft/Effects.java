@@ -13,7 +13,7 @@ import java.util.List;
  * <p>The rule is enforced in this one class because a vote or acknowledgement sent before its fsync can lose data.
  */
 public final class Effects {
-    /** A message may be lost, so the oldest one goes rather than more memory while a disk hangs. */
+    /** Bounds memory use while a disk hangs. The oldest message is dropped, which Raft tolerates. */
     private static final int HELD_MAX = 1 << 14;
 
     private record Held(Message message, long sequence) {}
@@ -23,14 +23,10 @@ public final class Effects {
     private long issued;
     private long persisted;
 
-    /** Starts with nothing to do. */
+    /** Creates an empty buffer. */
     public Effects() {}
 
-    /**
-     * Takes what has been asked for since the last call.
-     *
-     * @return the effects in order; they do not change any more
-     */
+    /** Removes and returns the effects added since the last call, in order. */
     public List<Effect> take() {
         if (out.isEmpty()) {
             return List.of();
@@ -40,21 +36,16 @@ public final class Effects {
         return taken;
     }
 
-    /**
-     * How much has been asked for since the last {@link #take}.
-     *
-     * @return number of effects
-     */
+    /** Returns the number of effects added since the last {@link #take}. */
     public int waiting() {
         return out.size();
     }
 
     /**
-     * Looks at what was asked for after a certain moment, without taking it: for checks from outside.
+     * Returns recent effects without removing them, for invariant checkers.
      *
-     * @param before what {@link #waiting} said at that moment
-     * @return the effects in order, as a view that holds until the next step; only the halt if there was one, since
-     *     that drops all others
+     * @param before an earlier result of {@link #waiting}
+     * @return a view of the effects added since then, valid until the next step; only the halt if the replica halted
      */
     public List<Effect> since(int before) {
         boolean halted = !out.isEmpty() && out.get(0) instanceof Effect.Halt;
@@ -66,7 +57,7 @@ public final class Effects {
         return held.size();
     }
 
-    /** Number of the newest write that was asked for. */
+    /** Returns the sequence number of the last write issued. */
     long issued() {
         return issued;
     }
@@ -92,7 +83,7 @@ public final class Effects {
         out.add(effect);
     }
 
-    /** Sends a message that claims nothing about storage beyond what is durable already. */
+    /** Sends a message that does not depend on any pending write. */
     void send(Message message) {
         out.add(new Effect.Send(message));
     }
@@ -110,8 +101,8 @@ public final class Effects {
     }
 
     /**
-     * Releases what waited for storage. Acknowledgements to the same leader are cumulative, so only the newest of those
-     * released together leaves: one acknowledgement a force, not one an entry.
+     * Releases the messages that waited for this write. Acknowledgements are cumulative, so only the newest is sent:
+     * one per fsync rather than one per entry.
      */
     void persisted(long sequence, long durableIndex) {
         if (sequence <= persisted) {
@@ -145,7 +136,7 @@ public final class Effects {
         }
     }
 
-    /** Forgets what waits: the term changed, and nobody needs these answers any more. */
+    /** Drops the held messages, which a change of term has made obsolete. */
     void forgetHeld() {
         held.clear();
     }

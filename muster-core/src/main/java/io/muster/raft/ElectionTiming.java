@@ -29,57 +29,32 @@ public record ElectionTiming(
         }
     }
 
-    /** A node that says nothing for so long counts as silent, whatever its connections look like. */
+    /** Heartbeat intervals without a message after which a node counts as silent, even if it is connected. */
     private static final int SILENT_HEARTBEATS = 3;
-    /** A group without calls says something at least this often: it bounds what lost news can do. */
+    /** Maximum length of a quiescent period in heartbeat intervals. Limits the effect of a lost notification. */
     private static final int REST_HEARTBEATS = 200;
 
-    /**
-     * How long a node has said nothing when the driver tells of its silence.
-     *
-     * @return ticks
-     */
+    /** Returns the number of ticks without a message after which the driver reports a node as silent. */
     public int silentTicks() {
         return SILENT_HEARTBEATS * heartbeatTicks;
     }
 
-    /** How long a leader rests at most. */
+    /** Returns the maximum number of ticks for which a leader stays quiescent. */
     int restTicks() {
         return REST_HEARTBEATS * heartbeatTicks;
     }
 
-    /**
-     * Timing without leases, of a node that is as good a leader as any other.
-     *
-     * @param heartbeatTicks ticks between two heartbeats
-     * @param electionTicks shortest wait for a leader
-     * @param jitterTicks longest random addition to it
-     */
+    /** Creates a timing without leases and with normal election priority. */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
     }
 
-    /**
-     * Timing without leases.
-     *
-     * @param heartbeatTicks ticks between two heartbeats
-     * @param electionTicks shortest wait for a leader
-     * @param jitterTicks longest random addition to it
-     * @param patience how many times longer than others this node waits
-     */
+    /** Creates a timing without leases. */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int patience) {
         this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0);
     }
 
-    /**
-     * Timing of a node that is as good a leader as any other.
-     *
-     * @param heartbeatTicks ticks between two heartbeats
-     * @param electionTicks shortest wait for a leader
-     * @param jitterTicks longest random addition to it
-     * @param bindingTicks for how long a binding heartbeat binds a voter
-     * @param leaseTicks for how long a leader counts on that
-     */
+    /** Creates a timing with normal election priority. */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);
     }

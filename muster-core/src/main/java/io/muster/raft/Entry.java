@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param index position, from 1
  * @param term term of the leader that created it, from 1
- * @param kind what it is for
- * @param payload the type of the entry
+ * @param kind the type of the entry
+ * @param payload the content of the entry
  */
 public record Entry(long index, long term, EntryKind kind, Payload payload) {
     /** Bytes that an entry takes on disk and on the wire in addition to its payload. */

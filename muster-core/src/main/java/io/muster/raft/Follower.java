@@ -20,12 +20,12 @@ final class Follower implements RoleState {
         state.restUntil = ReplicaState.NEVER;
     }
 
-    /** The first part after a start: a cold cluster should not wait a whole timeout for its first leader. */
+    /** Returns the initial role. Its timeout is short, so that a restarted cluster elects a leader quickly. */
     static Follower afterStart(ReplicaState state) {
         state.eagerRounds = 3;
         int wait = state.config.timing().heartbeatTicks() / 2 + state.drawTurnTicks();
         if (state.term() > 0) {
-            // a leader that still lives may have bound this voter a moment before it stopped
+            // Just before it stopped, this voter may have promised a leader with a lease to withhold its vote.
             state.withholdVotes();
             wait = Math.max(wait, state.config.timing().bindingTicks() + wait / 2);
         }
@@ -81,7 +81,7 @@ final class Follower implements RoleState {
             return onOldAppend(message);
         }
         if (!state.log.holds(prev)) {
-            // claims nothing about entries, only about the term
+            // A rejection depends only on the term being durable, not on any entry.
             state.effects.sendWhenDurable(
                     reply(message, false, prev.index(), state.log.lastAtOrBelow(prev)), state.termSequence());
             return this;
@@ -96,8 +96,8 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Begins with entries that a snapshot covers. They are committed, so this leader holds the same ones, and the logs
-     * agree at least up to there.
+     * Handles an append that starts below the base of the log. The compacted entries are committed, so they match the
+     * leader's and can be skipped.
      */
     private RoleState onOldAppend(Message.Append message) {
         EntryId base = state.log.base();
@@ -117,8 +117,8 @@ final class Follower implements RoleState {
     }
 
     /**
-     * The snapshot is fetched only if this log lacks its last entry: whoever holds that entry holds all before it, and
-     * learns from the offer that they are committed.
+     * Fetches the snapshot only if this log lacks its last entry. Otherwise the log has all earlier entries too, and
+     * the offer shows that they are committed.
      */
     @Override
     public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
@@ -126,7 +126,8 @@ final class Follower implements RoleState {
         hear(message.from(), last.index());
         boolean covered = last.index() <= state.commit();
         if (!covered && !state.log.holds(last)) {
-            // it may outlive what is not forced yet, and a log must not end in a later term than the stored one
+            // Wait until the term is durable: after a crash, the snapshot must not have a later term than the stored
+            // one.
             if (state.termSequence() <= state.effects.persisted()) {
                 state.effects.add(new Effect.FetchSnapshot(message.from(), message.mark()));
             }
@@ -194,7 +195,7 @@ final class Follower implements RoleState {
         }
         boolean rests = message.resting() && mayRest(message);
         if (rests) {
-            // longer than the leader, who then asks again
+            // Longer than the leader's quiescent period, so that the leader renews it in time.
             state.restUntil = state.now() + 2L * state.config.timing().restTicks();
             deadline = state.restUntil;
         }
@@ -212,7 +213,7 @@ final class Follower implements RoleState {
         return this;
     }
 
-    /** Whether there is nothing that this replica lacks, and its node will notice when that of the leader dies. */
+    /** Returns whether this replica is fully caught up and its node would detect a failure of the leader's node. */
     private boolean mayRest(Message.Heartbeat message) {
         long last = state.log.lastIndex();
         return message.sent() == last
@@ -222,7 +223,9 @@ final class Follower implements RoleState {
                 && !state.absent(message.from());
     }
 
-    /** Listens to the leader again, who was heard at a tick by way of its node, and has it speak. */
+    /**
+     * Ends quiescence and asks the leader for heartbeats. {@code heard} is the tick of the last contact with its node.
+     */
     private void wake(long heard) {
         state.restUntil = ReplicaState.NEVER;
         state.leaderContact = heard;
@@ -244,7 +247,7 @@ final class Follower implements RoleState {
     @Override
     public RoleState onStoodStill(long since) {
         if (state.rests()) {
-            // its node could not have noticed that the silence has ended
+            // While paused, the node may have missed the end of quiescence.
             wake(since);
         }
         return this;
@@ -252,11 +255,11 @@ final class Follower implements RoleState {
 
     @Override
     public void onDisturbed(long by) {
-        // whoever asks for a vote does not lead any more
+        // A vote request from the leader shows that it has stepped down, so it does not count as leader contact.
         wake(by == state.leader ? state.leaderContact : state.now());
     }
 
-    /** Without a pre-vote: the others still hear the leader, who has asked for this. */
+    /** Campaigns without a pre-vote, which would fail because the other voters still hear the leader. */
     @Override
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
         boolean complete = state.log.last().equals(message.last())
@@ -302,7 +305,7 @@ final class Follower implements RoleState {
     @Override
     public RoleState onUnreachable(long peer) {
         if (peer == state.leader) {
-            // evidence, not proof: the pre-vote of the others decides
+            // A broken connection only suggests that the leader has failed. The pre-vote will confirm it.
             state.leader = 0;
             state.leaderContact = ReplicaState.NEVER;
             state.restUntil = ReplicaState.NEVER;
@@ -316,7 +319,7 @@ final class Follower implements RoleState {
     @Override
     public RoleState onReachable(long peer) {
         if (state.rests() && peer == state.leader) {
-            // it may have been started anew, and not know that it led
+            // The leader may have restarted as a follower.
             wake(state.now());
         }
         if (state.leader == 0) {
@@ -344,7 +347,7 @@ final class Follower implements RoleState {
     @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         if (state.rests() && message.from() == state.leader) {
-            // whoever answers a leader does not lead any more
+            // A heartbeat reply from the leader signals that it has stepped down.
             wake(state.now());
         }
         return this;
@@ -367,6 +370,6 @@ final class Follower implements RoleState {
 
     @Override
     public void leave() {
-        // nobody waits for a follower
+        // A follower has no pending requests.
     }
 }

@@ -31,23 +31,23 @@ public sealed interface Input {
     }
 
     /**
-     * A caller wants to read what was acknowledged before now.
+     * A caller requests a linearizable read.
      *
      * @param read id, never used again, not even for a retry (etcd issue 20418)
-     * @param lease whether a lease of the leader is good enough; a leader that is asked here keeps one from now on
+     * @param lease whether the read may be served from a lease; if so, the leader starts to maintain one
      */
     record ReadAsked(long read, boolean lease) implements Input {
-        /** A read that needs a round. */
+        /** Creates a read that requires a confirmation round. */
         public ReadAsked(long read) {
             this(read, false);
         }
     }
 
     /**
-     * Somebody wants to change who the members are. Answered by {@link Effect.Began} or {@link Effect.RefuseRequest}.
+     * Requests a membership change. Answered by {@link Effect.Began} or {@link Effect.RefuseRequest}.
      *
-     * @param request id of the question
-     * @param changes no node twice
+     * @param request id of the request
+     * @param changes at most one change per node
      */
     record MembershipAsked(long request, List<Membership.Change> changes) implements Input {
         /** Copies the list. */
@@ -57,10 +57,10 @@ public sealed interface Input {
     }
 
     /**
-     * Somebody wants another leader. Answered by {@link Effect.Began} or {@link Effect.RefuseRequest}.
+     * Requests a leadership transfer. Answered by {@link Effect.Began} or {@link Effect.RefuseRequest}.
      *
-     * @param request id of the question
-     * @param target node key of the new leader, 0 for the one that is best prepared
+     * @param request id of the request
+     * @param target node key of the new leader, or 0 for the most up-to-date voter
      */
     record TransferAsked(long request, long target) implements Input {}
 
@@ -93,9 +93,9 @@ public sealed interface Input {
     record Applied(long index) implements Input {}
 
     /**
-     * A snapshot of this replica's state machine is durable, its name included.
+     * A local snapshot is durable, including its directory entry.
      *
-     * @param mark what it stands for; its last entry has been applied here
+     * @param mark identifies the snapshot; its last entry has been applied locally
      * @param retain how many entries before its end stay in the log, for followers that are a little behind
      */
     record SnapshotTaken(SnapshotMark mark, long retain) implements Input {}
@@ -103,7 +103,7 @@ public sealed interface Input {
     /**
      * Answer to {@link Effect.FetchSnapshot}: a snapshot of another node is durable here, checked from end to end.
      *
-     * @param mark what it stands for
+     * @param mark identifies the snapshot
      */
     record SnapshotFetched(SnapshotMark mark) implements Input {}
 
@@ -123,9 +123,9 @@ public sealed interface Input {
     record PeerReachable(long peer) implements Input {}
 
     /**
-     * Nothing has come from the node of a peer for {@link ElectionTiming#silentTicks}, whatever its connection looks
-     * like, or it speaks. At first nobody does. A group without calls goes by this instead of heartbeats of its own,
-     * and never rests if its driver tells nothing.
+     * Reports that a peer's node has sent nothing for {@link ElectionTiming#silentTicks}, or is sending again. All
+     * peers are initially silent. A quiescent group relies on this input instead of heartbeats, and a group never
+     * quiesces without it.
      *
      * @param peer node key
      * @param silent whether it is silent now
@@ -133,19 +133,19 @@ public sealed interface Input {
     record PeerSilent(long peer, boolean silent) implements Input {}
 
     /**
-     * This node had no turn for an election timeout: its process or its machine was stopped. Meanwhile the others may
-     * have elected somebody, also in a group whose leader hears from nobody because nobody wants anything.
+     * Reports that this node's process or machine was paused for an election timeout. Another leader may have been
+     * elected meanwhile, which a quiescent leader would not otherwise notice.
      *
-     * @param since tick of the last turn before that
+     * @param since tick of the last loop iteration before the pause
      */
     record StoodStill(long since) implements Input {}
 
     /**
-     * Whether the newest configuration means another node by the id of this one: one that has lost its data, or was
-     * removed and has come anew. It reads the log again from the start, and where it once had the only vote nobody else
-     * could keep it from leading. At first it does not.
+     * Reports whether this node's id in the newest configuration refers to a different data directory, because the node
+     * lost its data or was removed and has rejoined. Such a node replays the log from the start and must not elect
+     * itself under an old configuration in which it was the only voter. Initially false.
      *
-     * @param now whether that is so now
+     * @param now whether the id currently refers to a different data directory
      */
     record Disowned(boolean now) implements Input {}
 }

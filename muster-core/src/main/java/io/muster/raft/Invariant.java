@@ -7,7 +7,7 @@ public final class Invariant {
     private Invariant() {}
 
     /**
-     * Demands that something holds.
+     * Checks an invariant.
      *
      * @param holds the condition
      * @param name id of the invariant, such as {@code S8}

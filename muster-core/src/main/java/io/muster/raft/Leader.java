@@ -27,7 +27,7 @@ final class Leader implements RoleState {
     private long uncommittedBytes;
     private long round;
     private long beatAt;
-    // it steps down then unless it hears more; other voters may have been heard less
+    // Tick at which the leader steps down without further quorum contact. Recomputed when the voters change.
     private long patientUntil;
     // commit index of the last heartbeat to all, answered or not
     private long toldCommit;
@@ -59,7 +59,7 @@ final class Leader implements RoleState {
         return Role.LEADER;
     }
 
-    /** Where the log may begin after a snapshot. */
+    /** Returns the index up to which the log may be compacted, at most {@code base}. */
     long keeps(long base) {
         return replication.keeps(base);
     }
@@ -72,7 +72,7 @@ final class Leader implements RoleState {
         return uncommittedBytes;
     }
 
-    /** Node key to whom it hands over, 0 if to nobody. */
+    /** Returns the node key of the transfer target, or 0 if there is none. */
     long successor() {
         return transfer.target();
     }
@@ -81,10 +81,10 @@ final class Leader implements RoleState {
         return reads.size();
     }
 
-    /** Null if this leader must ask the others first. */
+    /** Returns the current lease, or null if reads need a confirmation round. */
     @Nullable
     Lease lease() {
-        // nobody else could be elected without this replica
+        // A sole voter always has a lease, because no other node can be elected.
         long end = state.decidesAlone() ? state.now() + state.config.timing().leaseTicks() : lease.end();
         return state.now() < end && state.committedInTerm() ? new Lease(end, state.commit()) : null;
     }
@@ -141,7 +141,7 @@ final class Leader implements RoleState {
         return urgent ? state.now() : Math.min(beatAt, patientUntil);
     }
 
-    /** Follows whoever comes next, and answers nobody any more. */
+    /** Refuses pending reads and becomes a follower without a known leader. */
     RoleState stepDown() {
         leave();
         state.leader = 0;
@@ -158,11 +158,11 @@ final class Leader implements RoleState {
         round++;
         beatAt = state.now() + state.config.timing().heartbeatTicks();
         boolean binding = lease.begins(round, state.now());
-        // whoever reads by lease has woken the group, and it binds no longer than it stays awake for that
+        // A lease read wakes the group, so heartbeats are binding only while the group is active.
         beat(round, binding, silence.begins(round, reads.size() == 0 && !transfer.underway()));
     }
 
-    /** Between two rounds, so that followers need not wait for the next one. An answer would say nothing new. */
+    /** Announces the commit index without waiting for the next heartbeat round. Followers do not reply. */
     private void tellCommit() {
         beat(Message.Heartbeat.NO_ROUND, false, false);
     }
@@ -210,7 +210,7 @@ final class Leader implements RoleState {
     private @Nullable Refusal refusal(Proposal proposal, long room) {
         int size = proposal.payload().size();
         if (state.config.witness()) {
-            // nobody here could say what came of it
+            // A witness has no state machine to compute the result.
             return new Refusal.NotLeader(0);
         }
         if (size > state.config.limits().entryBytes()) {
@@ -237,7 +237,7 @@ final class Leader implements RoleState {
         return advance();
     }
 
-    /** Somebody holds more than before, perhaps this replica itself. */
+    /** Advances the commit index and any transfer after a member's durable index has grown. */
     private RoleState advance() {
         if (state.commit() < state.log.lastIndex()) {
             maybeCommit();
@@ -246,7 +246,7 @@ final class Leader implements RoleState {
         if (!reconfiguration.leaderIsGone()) {
             return this;
         }
-        // the last thing it does is to tell that its removal is committed (thesis, section 4.2.2)
+        // Before stepping down, announce that the removal is committed (Raft thesis, section 4.2.2).
         beat();
         transfer.abdicate();
         return stepDown();
@@ -311,7 +311,7 @@ final class Leader implements RoleState {
     public RoleState onAppendReply(Message.AppendReply message) {
         Progress from = replication.peer(message.from());
         if (message.accepted() && message.match() > state.log.lastIndex()) {
-            // it has taken a snapshot from a follower of a later leader, and so holds more than there is here
+            // The follower is ahead of this log, so it has installed a snapshot that stems from a later leader.
             return stepDown();
         }
         if (from != null) {
@@ -326,7 +326,7 @@ final class Leader implements RoleState {
     @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         Progress from = replication.peer(message.from());
-        // round 0 only teaches a term, to an earlier leadership of this node
+        // A reply with round 0 confirms nothing: it only reports a term or ends quiescence.
         if (from != null && message.round() > 0) {
             from.contact = state.now();
             from.ackedRound = Math.max(from.ackedRound, Math.min(message.round(), round));
@@ -362,7 +362,7 @@ final class Leader implements RoleState {
         if (reads.size() >= state.config.limits().pendingReads()) {
             refuseRead(asked, new Refusal.Overloaded("pending reads"));
         } else if (state.committedInTerm()) {
-            // a reader of this node has compared the clock itself, later than the present tick
+            // A local reader has already checked the lease against the clock, which is more recent than the tick.
             if (byLease && reader != 0 && state.now() < lease.end()) {
                 answer(List.of(asked));
             } else {
@@ -378,7 +378,7 @@ final class Leader implements RoleState {
             for (ReadRounds.Waiting each : asked) {
                 reads.add(new ReadRounds.Waiting(each.reader(), each.read(), state.commit(), 0));
             }
-            // those that came while there were other voters need none of them any more
+            // Also answer the reads that arrived while there were other voters.
             answer(reads.takeConfirmed(Long.MAX_VALUE));
             return;
         }

@@ -30,15 +30,15 @@ final class LeaderLease {
         patienceTicks = timing.electionTicks();
     }
 
-    /** Somebody reads by lease: heartbeats bind for a while. */
+    /** Records a lease read, which makes heartbeats binding for an election timeout. */
     void want(long now) {
         wantedUntil = now + patienceTicks;
     }
 
-    /** A round of heartbeats leaves; tells whether it binds. */
+    /** Records the start of a heartbeat round and returns whether it is binding. */
     boolean begins(long round, long now) {
         if (givenUp || leaseTicks == 0 || now >= wantedUntil) {
-            // whoever answers a later round may have missed the binding ones
+            // A reply to a later round does not prove that the voter received the binding ones.
             underway.clear();
             return false;
         }
@@ -58,21 +58,20 @@ final class LeaderLease {
         }
     }
 
-    /** The tick at whose beginning the lease is over; long ago if there is none. */
+    /** Returns the tick at which the lease expires, or a tick far in the past if there is no lease. */
     long end() {
         return end;
     }
 
-    /** Other voters count from now on: what the old ones have promised proves nothing about them. */
+    /** Discards the lease when the voters change, because the new voters have promised nothing. */
     void restart() {
         underway.clear();
         end = ReplicaState.NEVER;
     }
 
     /**
-     * A transfer of the leadership begins, which voters will follow although they are bound. It may arrive late, so
-     * this leadership has no lease any more, even if the transfer fails. Call it before anything of the transfer
-     * leaves.
+     * Disables leases for the rest of this term. Must be called before a transfer message is sent: voters ignore their
+     * promise during a transfer, and the message may arrive even after the transfer has timed out.
      */
     void giveUp() {
         givenUp = true;

@@ -21,24 +21,24 @@ final class LeadershipTransfer {
         this.lease = lease;
     }
 
-    /** Whether new entries would only delay it. */
+    /** Returns whether a transfer is in progress. */
     boolean underway() {
         return target != 0;
     }
 
-    /** Node key of the next leader, 0 if nobody is to take over. */
+    /** Returns the node key of the transfer target, or 0 if there is none. */
     long target() {
         return target;
     }
 
-    /** Why it cannot begin; null if it has. */
+    /** Starts a transfer. Returns null on success, or the reason for the refusal. */
     @Nullable
     Refusal begin(long wanted) {
         if (underway()) {
             return new Refusal.BadChange("a transfer to " + target + " is in progress");
         }
         Progress chosen = wanted == 0 ? best() : replication.peer(wanted);
-        // one that is about to lose its vote may be asked by name: it can be the only one who holds the log
+        // An outgoing voter may be named explicitly, because it may be the only one with the whole log.
         if (chosen == null || !state.electorate().contains(chosen.peer)) {
             return new Refusal.BadChange(
                     wanted == 0 ? "no other voter can be reached" : "node " + wanted + " is no other voter");
@@ -64,7 +64,7 @@ final class LeadershipTransfer {
         return best;
     }
 
-    /** Tells the target as soon as it holds everything durably (E4). */
+    /** Tells the target to campaign once it has stored the whole log (E4). */
     void advance() {
         Progress to = underway() && !told ? replication.peer(target) : null;
         if (to != null && to.match() == state.log.lastIndex()) {
@@ -73,7 +73,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** The leader goes, whatever becomes of it: somebody who holds everything need not wait for a timeout. */
+    /** Tells a caught-up voter, if there is one, to campaign because this leader is about to step down. */
     void abdicate() {
         Progress heir = best();
         if (heir != null && heir.match() == state.log.lastIndex()) {
@@ -82,7 +82,7 @@ final class LeadershipTransfer {
     }
 
     private void tell(long peer) {
-        // the voters will follow although they are bound (RD4)
+        // Voters will vote for the target despite their lease promise (RD4).
         lease.giveUp();
         state.effects.send(new Message.TimeoutNow(
                 state.config.group(), state.config.self(), peer, state.term(), state.log.last()));

@@ -25,7 +25,7 @@ final class LogTail {
         return terms.holds(entry);
     }
 
-    /** The entry behind which the log begins. */
+    /** Returns the entry after which the log starts. */
     EntryId base() {
         return terms.base();
     }
@@ -67,7 +67,7 @@ final class LogTail {
         terms.truncateFrom(from);
     }
 
-    /** Lets the log begin behind another entry; {@link TermRuns#startAt} says what stays. */
+    /** Moves the base of the log; see {@link TermRuns#startAt}. */
     void startAt(EntryId base) {
         boolean all = !terms.holds(base);
         while (size > 0 && (all || firstInMemory() <= base.index())) {
@@ -100,7 +100,7 @@ final class LogTail {
             return List.of();
         }
         if (from == Math.min(to, lastIndex())) {
-            // as it mostly is; whoever keeps this list need not copy it
+            // The common case. The list is immutable, so callers need not copy it.
             return List.of(at(from));
         }
         int count = 0;

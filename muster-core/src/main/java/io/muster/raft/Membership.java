@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Membership {
-    /** Most members, learners included. */
+    /** The maximum number of members, including learners. */
     public static final int MEMBERS_MAX = 199;
     /** Longest description of a member in bytes. */
     public static final int ABOUT_MAX = 1024;
 
-    /** What a node will be once no change is under way. */
+    /** The role of a node once any change in progress has completed. */
     public enum Standing {
-        /** It is no member, or will be none. */
+        /** Not a member, or being removed. */
         GONE(0),
         /** It receives the log and does not vote. */
         LEARNER(1),
@@ -54,9 +54,9 @@ public final class Membership {
      * A member.
      *
      * @param key node key, never 0
-     * @param standing what it is, or will be when the change that is under way has ended
-     * @param outgoing whether it also votes among those before the change
-     * @param about what others need to know of it, opaque to the core
+     * @param standing its role once any change in progress has completed
+     * @param outgoing whether it is a voter of the old configuration during joint consensus
+     * @param about member metadata, opaque to the core
      */
     public record Member(long key, Standing standing, boolean outgoing, Payload about) {
         /** Checks key and size. */
@@ -68,16 +68,16 @@ public final class Membership {
     }
 
     /**
-     * What a node shall become.
+     * A requested change to one member.
      *
      * @param key node key
      * @param standing {@link Standing#GONE} to remove it
-     * @param about what others need to know of it; null leaves that as it is
+     * @param about new member metadata, or null to keep the current metadata
      */
     public record Change(
             long key, Standing standing, @Nullable Payload about) {}
 
-    /** Nobody is a member: what a node knows that nobody has taken in yet. */
+    /** The empty membership of a node that has not been admitted yet. */
     public static final Membership NONE = new Membership(List.of());
 
     private final List<Member> members;
@@ -95,12 +95,7 @@ public final class Membership {
         return keys.length == 0 ? VoterSet.NONE : VoterSet.of(keys);
     }
 
-    /**
-     * The members of a group that begins.
-     *
-     * @param members at least one voter, no key twice, nobody outgoing
-     * @return the membership
-     */
+    /** Creates an initial membership. It needs at least one voter, distinct keys and no outgoing members. */
     public static Membership of(Collection<Member> members) {
         TreeMap<Long, Member> sorted = new TreeMap<>();
         for (Member each : members) {
@@ -111,12 +106,7 @@ public final class Membership {
         return checked(sorted.values());
     }
 
-    /**
-     * A group of voters of whom nothing else is known.
-     *
-     * @param keys node keys
-     * @return the membership
-     */
+    /** Creates a membership of voters without metadata. */
     public static Membership ofVoters(long... keys) {
         List<Member> members = new ArrayList<>();
         for (long key : keys) {
@@ -136,30 +126,17 @@ public final class Membership {
         return made;
     }
 
-    /**
-     * All members.
-     *
-     * @return in the order of their keys
-     */
+    /** Returns all members, ordered by key. */
     public List<Member> members() {
         return members;
     }
 
-    /**
-     * Who decides.
-     *
-     * @return nobody for {@link #NONE}
-     */
+    /** Returns the voters, including the outgoing ones. */
     public Electorate electorate() {
         return electorate;
     }
 
-    /**
-     * A member.
-     *
-     * @param key node key
-     * @return null if it is none
-     */
+    /** Returns the member with the given node key, or null. */
     public @Nullable Member member(long key) {
         for (Member each : members) {
             if (each.key == key) {
@@ -170,11 +147,9 @@ public final class Membership {
     }
 
     /**
-     * The configuration that a change begins with. If it changes who votes, the voters before it have a say until the
-     * change has ended; then {@link #settled} follows.
+     * Returns the configuration that starts a change. If the voters change, it is a joint configuration and must be
+     * followed by {@link #settled}.
      *
-     * @param changes no node twice
-     * @return what to append
      * @throws IllegalArgumentException if a change is under way, if nothing would change, if no voter would be left, or
      *     if a node is removed that is no member
      */
@@ -216,15 +191,11 @@ public final class Membership {
                                 : new Member(old.key, stays.standing, true, stays.about));
             }
         }
-        // those who leave are in it as well
+        // The size limit also counts the departing members.
         return checked(next.values());
     }
 
-    /**
-     * The configuration that ends a change.
-     *
-     * @return this one if no change is under way
-     */
+    /** Returns the configuration that ends joint consensus, or this one if it is not joint. */
     public Membership settled() {
         return !electorate.joint()
                 ? this
@@ -234,11 +205,7 @@ public final class Membership {
                         .toList());
     }
 
-    /**
-     * Its bytes in the log.
-     *
-     * @return the payload of a {@link EntryKind#CONFIG} entry
-     */
+    /** Encodes this membership as the payload of a {@link EntryKind#CONFIG} entry. */
     public Payload encode() {
         int bytes = 3;
         for (Member each : members) {
@@ -256,11 +223,9 @@ public final class Membership {
     }
 
     /**
-     * Reads the payload of a {@link EntryKind#CONFIG} entry.
+     * Decodes the payload of a {@link EntryKind#CONFIG} entry.
      *
-     * @param payload what {@link #encode} has returned
-     * @return the membership
-     * @throws IllegalArgumentException if the bytes are none
+     * @throws IllegalArgumentException if the payload is malformed
      */
     public static Membership decode(Payload payload) {
         ByteBuffer source = payload.asBuffer();

@@ -20,17 +20,17 @@ final class Progress {
     private long next;
     private boolean probing = true;
     private boolean probeSent;
-    // number of the newest request when the match was last confirmed: later ones find at least that much there
+    // Id of the newest request when match was last confirmed. Later requests must find those entries present.
     private long confirmedAt;
-    // number of the newest request when it was last found to have lost entries
+    // Id of the newest request when the follower was last found to have lost entries.
     private long lostAt;
     // match at the latest answer to a heartbeat
     private long matchAtBeat = -1;
-    // end of the first snapshot that it was offered, 0 once it was level again
+    // Last index of the first snapshot offered, or 0 once the follower has caught up.
     private long offered;
-    // how many snapshots were taken while the log was kept for it, since it has last come closer
+    // Number of snapshots for which compaction was deferred since the follower's lag last shrank.
     private int kept;
-    // how little it has lacked so far
+    // The follower's smallest lag so far, in entries.
     private long least = Long.MAX_VALUE;
     /** A read of old entries for this follower is under way. */
     boolean fetching;
@@ -38,7 +38,7 @@ final class Progress {
     long contact;
     /** Highest confirmation round that it has answered. */
     long ackedRound;
-    /** The round after which it rests, 0 if it does not. */
+    /** The round in which the follower agreed to quiesce, or 0. */
     long restedRound;
 
     Progress(long peer, ReplicationLimits limits, long next, long now) {
@@ -64,7 +64,7 @@ final class Progress {
         return probing;
     }
 
-    /** Whether another message may leave. */
+    /** Returns whether flow control allows another message. */
     boolean maySend() {
         if (fetching) {
             return false;
@@ -74,7 +74,7 @@ final class Progress {
                 : inflight.size() < limits.inflightMessages() && inflightBytes < limits.inflightBytes();
     }
 
-    /** A message with entries up to an index left. */
+    /** Records that entries up to an index were sent. */
     void sent(long lastIndex, long bytes) {
         if (probing) {
             probeSent = true;
@@ -85,7 +85,7 @@ final class Progress {
         }
     }
 
-    /** A snapshot is on offer: it will need what comes after that. */
+    /** Records a snapshot offer. The follower will need the entries after the index. */
     void offered(long index) {
         if (offered == 0) {
             offered = index;
@@ -93,11 +93,9 @@ final class Progress {
     }
 
     /**
-     * Where the log may begin for its sake. Whoever fetches a snapshot under load would find the log begun anew each
-     * time; but a log must end somewhere, so it has to begin again if it has come no closer in {@link #KEPT_MAX}
-     * snapshots.
-     *
-     * @param base where the log would begin
+     * Returns the index up to which this follower allows compaction, at most {@code base}. Under load, a follower that
+     * fetches a snapshot would otherwise always find the following entries compacted. To bound the log, entries are no
+     * longer kept once its lag has not shrunk for {@link #KEPT_MAX} snapshots.
      */
     long keeps(long base) {
         long from = Math.max(match, offered);
@@ -125,10 +123,10 @@ final class Progress {
         least = Long.MAX_VALUE;
     }
 
-    /** The follower holds everything up to an index durably; so many requests had been sent when that was heard. */
+    /** Records an acknowledgement up to an index. {@code requests} is the id of the newest request sent. */
     void matched(long index, long requests) {
         if (match < offered && index >= offered) {
-            // it has the snapshot; how far the end has moved away meanwhile is not its fault
+            // The snapshot is installed. Ignore the lag that built up during the transfer.
             stay();
         }
         match = Math.max(match, index);
@@ -145,10 +143,7 @@ final class Progress {
         check();
     }
 
-    /**
-     * Whether a rejection of this previous index is news: it is above what matched, and the answer to the open
-     * question.
-     */
+    /** Returns whether a rejection is current: above the match index and, while probing, for the latest probe. */
     boolean rejectionCounts(long prevIndex) {
         return prevIndex > match && (!probing || prevIndex == next - 1);
     }
@@ -166,7 +161,7 @@ final class Progress {
         return request != 0 && request <= lostAt;
     }
 
-    /** What it had acknowledged counts no more; so many requests had been sent when that was found. */
+    /** Discards the follower's acknowledgements. {@code requests} is the id of the newest request sent. */
     void lost(long requests) {
         lostAt = requests;
         match = 0;
@@ -184,7 +179,7 @@ final class Progress {
         check();
     }
 
-    /** The last probe may be lost: another may leave. */
+    /** Allows another probe, because the last one may have been lost. */
     void retryProbe() {
         probeSent = false;
     }

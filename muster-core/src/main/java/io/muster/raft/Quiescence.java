@@ -14,10 +14,10 @@ final class Quiescence {
     private final ReplicaState state;
     private final Replication replication;
     private long busyAt;
-    // the first of the rounds that have asked to rest, one after the other; 0 if the last one has not
+    // First of the consecutive rounds that proposed to quiesce, or 0 if the last round did not.
     private long asked;
     private boolean resting;
-    // whether the last round has asked to rest: somebody may have done so, whoever has answered
+    // Whether the last round proposed to quiesce. A follower may have done so even if its reply was lost.
     private boolean missed;
 
     Quiescence(ReplicaState state, Replication replication) {
@@ -26,22 +26,22 @@ final class Quiescence {
         this.busyAt = state.now();
     }
 
-    /** Whether there is nothing to do at this tick; what is written meanwhile is watched as always. */
+    /** Returns whether this tick can be skipped. Pending writes must still be checked for a timeout. */
     boolean lasts() {
         return resting && state.rests() && state.durability.unreported() == 0;
     }
 
-    /** The first tick at which it may be over by itself. */
+    /** Returns the first tick at which quiescence may end without an input. */
     long due() {
         return state.durability.unreported() == 0 ? state.restUntil : state.now();
     }
 
-    /** It is over, or never was: those who rested have been heard all the time, by way of their nodes. */
+    /** Ends quiescence, if any. Quiescent followers count as heard until now, since their nodes were in contact. */
     void end() {
         end(state.now());
     }
 
-    /** It is over, and since a tick nobody was heard. */
+    /** Ends quiescence, counting quiescent followers as last heard at the given tick. */
     void end(long heard) {
         if (resting) {
             resting = false;
@@ -55,19 +55,14 @@ final class Quiescence {
         }
     }
 
-    /** Somebody needs the group, and may need it again soon. */
+    /** Ends quiescence and restarts the idle timer. */
     void wake() {
         end();
         asked = 0;
         busyAt = state.now();
     }
 
-    /**
-     * A round of heartbeats leaves.
-     *
-     * @param idle whether the leader has nothing under way
-     * @return whether this round asks to rest
-     */
+    /** Records the start of a heartbeat round and returns whether it proposes to quiesce. */
     boolean begins(long round, boolean idle) {
         boolean asks = idle && state.now() - busyAt >= state.idleTicks() && level();
         asked = !asks ? 0 : asked == 0 ? round : asked;
@@ -83,14 +78,14 @@ final class Quiescence {
         }
     }
 
-    /** A follower has answered a heartbeat, and rests if that had asked for it. */
+    /** Records whether a follower's heartbeat reply agrees to quiesce. */
     void answered(Progress from, Message.HeartbeatReply reply) {
         from.restedRound = reply.resting() ? reply.round() : 0;
         fall();
         check();
     }
 
-    /** The node of a peer is out of contact: it was heard up to a tick, and is not waited for. */
+    /** Records that a peer's node has been out of contact since the given tick. */
     void lost(Progress peer, long heard) {
         if (resting && rests(peer)) {
             peer.contact = Math.max(heard, peer.contact);
@@ -99,14 +94,17 @@ final class Quiescence {
         check();
     }
 
-    /** Something has happened that may have ended what the silence is built on. */
+    /** Wakes the group if the conditions for quiescence no longer hold. */
     void check() {
         if (resting && !agreed()) {
             wake();
         }
     }
 
-    /** The leadership ends. Whoever rests would wait as long as this node lives, so it answers what nobody asked. */
+    /**
+     * Wakes the followers with an unsolicited heartbeat reply when leadership ends. Otherwise they would stay quiescent
+     * because this node is still up.
+     */
     void leave() {
         if (missed) {
             for (Progress each : replication.peers()) {
@@ -133,7 +131,7 @@ final class Quiescence {
         return peer != null && rests(peer) && !state.absent(voter);
     }
 
-    /** Whether everything is committed and written down, here and with all who are in contact. */
+    /** Returns whether all entries are committed and durable, locally and on every reachable peer. */
     private boolean level() {
         long last = state.log.lastIndex();
         return state.committedInTerm()

@@ -53,7 +53,7 @@ final class ReadRounds {
         return taken;
     }
 
-    /** All reads: the leadership ends. */
+    /** Removes and returns all pending reads. */
     List<Waiting> takeAll() {
         List<Waiting> taken = new ArrayList<>(takeEarly());
         taken.addAll(confirmed);

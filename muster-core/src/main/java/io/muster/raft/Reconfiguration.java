@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Reconfiguration {
     private final ReplicaState state;
     private final Replication replication;
-    // up to where the log was committed at least an election timeout ago, and since then
+    // Samples of the commit index: one that is at least an election timeout old, and the latest.
     private long settled;
     private long lately;
     private long sampleAt;
@@ -35,9 +35,9 @@ final class Reconfiguration {
     }
 
     /**
-     * What a new voter must hold: all that was committed an election timeout ago, since under load nobody ever holds
-     * all (thesis, section 4.2.1). In any case the newest configuration: what a member had acknowledged before it was
-     * made a learner may have been on a disk that is lost.
+     * Returns the index that a new voter must have reached. This is the commit index of an election timeout ago, since
+     * under load no follower has every entry (Raft thesis, section 4.2.1). It is at least the index of the newest
+     * configuration, because acknowledgements from before a demotion may refer to a lost disk.
      */
     private long needed() {
         return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(settled, state.leaderCommit)));
@@ -48,14 +48,14 @@ final class Reconfiguration {
     Refusal refusal(List<Membership.Change> changes) {
         long latest = state.configurations.latestIndex();
         boolean ended = latest <= state.commit() && !state.electorate().joint();
-        // also the first entry of the term: without it two changes of two leaders could miss each other (S18)
+        // Without a commit in this term, changes by two leaders could have disjoint quorums (S18).
         if (!ended || !state.committedInTerm()) {
             return new Refusal.ChangePending(latest);
         }
         try {
             Electorate next = state.members().with(changes).electorate();
             if (!next.decidedBy(replication::reaches)) {
-                // it would commit nothing any more, not even the end of the change
+                // The group could no longer commit anything, not even the end of this change.
                 VoterSet voters = next.voters();
                 long reachable =
                         voters.keys().stream().filter(replication::reaches).count();
@@ -90,7 +90,7 @@ final class Reconfiguration {
         return new Entry(state.log.lastIndex() + 1, state.term(), EntryKind.CONFIG, next.encode());
     }
 
-    /** Whether the members have decided to go on without this leader. */
+    /** Returns whether a committed configuration has removed this leader from the voters. */
     boolean leaderIsGone() {
         return state.configurations.latestIndex() <= state.commit() && !state.votes();
     }

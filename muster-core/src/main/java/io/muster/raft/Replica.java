@@ -14,12 +14,7 @@ public final class Replica {
     private boolean started;
     private @Nullable String halted;
 
-    /**
-     * Makes a replica from what was found on stable storage.
-     *
-     * @param config what it is told about itself
-     * @param restored what it had made durable before
-     */
+    /** Creates a replica from the state recovered from stable storage. */
     public Replica(ReplicaConfig config, Restored restored) {
         this(config, restored, 0);
     }
@@ -105,17 +100,17 @@ public final class Replica {
 
     private void fetched(SnapshotMark mark) {
         if (mark.last().term() > state.term()) {
-            // a follower has given what a later leader had committed
+            // The snapshot contains entries that a later leader committed.
             follow(mark.last().term());
         }
-        // a leader holds all that is committed, and commits by counting only
+        // A leader needs no snapshot: it has all committed entries and commits only by counting replicas.
         if (part.role() == Role.LEADER || mark.last().index() <= state.commit()) {
             state.hold(mark);
             return;
         }
         state.install(mark);
         if (part.role() == Role.CANDIDATE) {
-            // whom it asks, and whether it may, stood in the log that is gone
+            // The campaign was based on a configuration that the snapshot has replaced.
             giveUp();
         }
     }
@@ -155,18 +150,16 @@ public final class Replica {
     }
 
     /**
-     * The first tick that matters. Ticks before it need not be given, if the newest one is given before any other
-     * input: a node may have thousands of groups that wait.
-     *
-     * @return a tick, perhaps one that has passed
+     * Returns the next tick at which this replica has work; it may be in the past. The driver may skip earlier ticks if
+     * it passes the current tick before any other input. This keeps thousands of idle groups cheap.
      */
     public long due() {
         return started ? Math.min(state.due(), part.due()) : 0;
     }
 
     /**
-     * Also from a node that is no member by this log: it may be one by a newer log. Whose answers count is another
-     * question, and each of those who count looks at the configuration in force (thesis, section 4.1).
+     * Handles a message, even from a non-member: the sender may be a member in a newer configuration. Votes and
+     * acknowledgements are checked against the current configuration when they are counted (Raft thesis, section 4.1).
      */
     private void receive(Message message) {
         boolean forUs = message.to() == state.config.self()
@@ -187,7 +180,9 @@ public final class Replica {
         }
     }
 
-    /** Its sender may be in an earlier term: granting changed nothing there. The round number says what it answers. */
+    /**
+     * A pre-vote reply may carry an earlier term, since granting it changes no state. It is matched by round instead.
+     */
     private static boolean preVoteReply(Message message) {
         return message instanceof Message.VoteReply reply && reply.pre();
     }
@@ -219,7 +214,7 @@ public final class Replica {
         }
     }
 
-    /** A later term exists: follow whoever leads it, with no vote given yet. */
+    /** Becomes a follower in a later term, with no vote cast. */
     private void follow(long term) {
         part.leave();
         state.enterTerm(term);
@@ -229,9 +224,9 @@ public final class Replica {
     }
 
     /**
-     * An old leader must learn that its term is over, else it would never step down while nobody else can win. The
-     * lesson carries our term but answers nothing: its receiver may lead that very term by now, and must not take it
-     * as an answer to a question that it asked there under the same number (RD2).
+     * Reports the current term to the sender of a stale message, so that an old leader steps down. The reply confirms
+     * nothing: the receiver may lead the current term by now and could mistake it for the reply to a new request with
+     * the same number (RD2).
      */
     private void teachTerm(Message message) {
         int group = message.group();
@@ -286,7 +281,7 @@ public final class Replica {
             return;
         }
         if (!vote.asked() && state.withholdsVotes()) {
-            // silence, since the same question may get another answer in a moment (E6)
+            // Do not reply: the same request may be granted once the lease promise expires (E6).
             return;
         }
         if (vote.term() > state.term()) {
@@ -296,7 +291,7 @@ public final class Replica {
             follow(vote.term());
         }
         boolean free = state.votedFor() == 0 || state.votedFor() == vote.from();
-        // a vote that was given stays given, whatever has come into the log since (E6)
+        // A granted vote is repeated even if the log has grown since (E6).
         boolean granted = free && (upToDate || state.votedFor() == vote.from()) && part.role() != Role.LEADER;
         if (granted) {
             grant(vote.from());
@@ -309,7 +304,7 @@ public final class Replica {
         if (part instanceof Follower follower) {
             follower.granted();
         } else {
-            // it was only asking for pre-votes itself
+            // This replica was running a pre-vote, which it now abandons.
             giveUp();
         }
     }
@@ -334,39 +329,28 @@ public final class Replica {
         return halted == null && part instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
     }
 
-    /**
-     * Who the members are by its newest configuration, committed or not.
-     *
-     * @return nobody if it knows none
-     */
+    /** Returns the newest membership, committed or not. It is empty if none is known. */
     public Membership members() {
         return state.members();
     }
 
     /**
-     * Where its newest configuration comes from.
-     *
-     * @return its entry, or a later one up to which it holds; {@link EntryId#ZERO} if there is none
+     * Returns the entry of the newest configuration, the last entry of the snapshot that contains it, or {@link
+     * EntryId#ZERO}.
      */
     public EntryId configuration() {
         return state.configurations.latestEntry();
     }
 
     /**
-     * For how long this replica may answer reads by itself, at level LEASE. To be known to readers before anything that
-     * the same step has asked for leaves.
-     *
-     * @return null if it may not
+     * Returns the lease for local reads, or null if there is none. The driver must publish it to readers before it
+     * executes the effects of the same step.
      */
     public @Nullable Lease lease() {
         return halted == null && part instanceof Leader leader ? leader.lease() : null;
     }
 
-    /**
-     * A look at this replica.
-     *
-     * @return a snapshot that later steps do not change
-     */
+    /** Returns an immutable view of the current state. */
     public Status status() {
         List<Status.PeerStatus> peers = List.of();
         long contact = state.rests() ? state.restUntil : state.leaderContact;
@@ -412,11 +396,7 @@ public final class Replica {
         return List.of(all);
     }
 
-    /**
-     * Why this replica takes no further part.
-     *
-     * @return null while it does
-     */
+    /** Returns the reason why this replica halted, or null if it is running. */
     public @Nullable String halted() {
         return halted;
     }

@@ -29,16 +29,7 @@ public record ReplicaConfig(
         }
     }
 
-    /**
-     * A replica with a state.
-     *
-     * @param self own node key, not 0
-     * @param group group id
-     * @param members who they are before the first configuration that log or snapshot holds
-     * @param timing when to beat and to campaign
-     * @param limits bounds of what is in flight
-     * @param seed start of this replica's own randomness
-     */
+    /** Creates the settings of a replica that is not a witness. */
     public ReplicaConfig(
             long self, int group, Membership members, ElectionTiming timing, ReplicationLimits limits, long seed) {
         this(self, group, members, timing, limits, seed, false);

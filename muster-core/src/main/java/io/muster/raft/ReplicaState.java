@@ -24,10 +24,10 @@ final class ReplicaState {
     final SplitMix random;
     /** Peers whose connection is known to be broken. */
     final TreeSet<Long> unreachable = new TreeSet<>();
-    /** Peers whose node says something all the time. */
+    /** Peers whose node has been heard from recently. */
     final TreeSet<Long> speaking = new TreeSet<>();
 
-    /** Where this step puts what it asks for: the driver's buffer from the first step on. */
+    /** Collects the effects. The first step replaces it with the driver's buffer. */
     Effects effects = new Effects();
 
     private boolean bound;
@@ -44,19 +44,21 @@ final class ReplicaState {
     long leader;
     /** Tick of the last message of the leader, {@link #NEVER} if none. */
     long leaderContact = NEVER;
-    /** Until this tick the group is silent, and the nodes tell whether its members live; see {@link Quiescence}. */
+    /** The tick until which the group is quiescent; see {@link Quiescence}. */
     long restUntil = NEVER;
-    /** No vote leaves before this tick, whatever the term: a lease of a leader is built on that. */
+    /** No vote is granted before this tick, in any term, because a leader's lease depends on it. */
     private long withheldUntil = NEVER;
     /** Highest commit index told by a leader of this term. */
     long leaderCommit;
-    /** Highest commit index that any leader has told in this life. */
+    /** Highest commit index announced by any leader since this replica started. */
     long heardCommit;
-    /** Whether the newest configuration means another node by this id. */
+    /** Whether this node's id refers to a different data directory; see {@link Input.Disowned}. */
     boolean disowned;
-    /** How many of the next election rounds are short because there is evidence that no leader lives. */
+    /** Number of upcoming election rounds that use a short timeout because the leader appears to be down. */
     int eagerRounds;
-    /** On a witness: whether somebody who lacks entries of its log has asked for a vote since a leader was heard. */
+    /**
+     * On a witness: whether a candidate with a less complete log has requested a vote since the last leader contact.
+     */
     boolean needed;
 
     ReplicaState(ReplicaConfig config, Restored restored, int spreadTicks) {
@@ -71,8 +73,8 @@ final class ReplicaState {
         this.feed = new ApplyFeed(log, config.limits().applyBytes(), covered.index());
         this.random = new SplitMix(config.seed());
         HardState hard = restored.hardState();
-        // a log that was lost beside its snapshot knows no term; that the node has lost its votes too is for its driver
-        // to notice, and for its peers
+        // If the log was lost but the snapshot survived, take the term from the snapshot. The driver and the peers are
+        // responsible for detecting the lost votes.
         long proven = snapshot == null ? 0 : snapshot.last().term();
         this.termUnsaved = proven > hard.term();
         this.term = Math.max(proven, hard.term());
@@ -89,7 +91,7 @@ final class ReplicaState {
                 () -> "the log starts after " + log.base() + ", but the newest snapshot ends at " + covered.index());
     }
 
-    /** A replica and its effects belong together: what is held back there depends on this replica's writes. */
+    /** Binds this replica to one buffer, because the messages held there depend on this replica's writes. */
     void bind(Effects buffer) {
         if (bound && buffer != effects) {
             throw new IllegalArgumentException("every step of a replica must use the same Effects instance");
@@ -98,7 +100,7 @@ final class ReplicaState {
         effects = buffer;
     }
 
-    /** Who they are now: by the newest configuration in the log, committed or not. */
+    /** Returns the newest membership in the log, committed or not. */
     Membership members() {
         return configurations.latest();
     }
@@ -113,13 +115,13 @@ final class ReplicaState {
     }
 
     /**
-     * Whether this replica may ask for votes. One that loses its vote still may, until it knows that the change is
-     * committed: it can be the only one whose log lets anybody win (thesis, section 4.2.2). A witness may only if
-     * that is so: nobody with a state can lead then before it has got entries from here.
+     * Returns whether this replica may campaign. An outgoing voter may until it knows that its removal is committed,
+     * because it may be the only electable node (Raft thesis, section 4.2.2). A witness may only when another candidate
+     * needs entries from its log.
      */
     boolean mayStand() {
         boolean wants = config.witness() ? needed : config.timing().patience() > 0;
-        // a node that comes anew reads old configurations again; in one of them its id may have had the only vote
+        // A rejoining node replays old configurations, and may have been the only voter in one of them.
         boolean lacks = decidesAlone() && heardCommit > log.lastIndex();
         return wants
                 && !lacks
@@ -132,7 +134,7 @@ final class ReplicaState {
         return electorate().isOnly(config.self());
     }
 
-    /** Whether the commit index stands in the term of this replica: only then is it known to be the newest one. */
+    /** Returns whether an entry of the current term is committed. Only then is the commit index known to be current. */
     boolean committedInTerm() {
         return log.termAt(commit) == term;
     }
@@ -182,7 +184,7 @@ final class ReplicaState {
         termSequence = effects.issued();
     }
 
-    /** Gives the vote of this term away; it can be given once. */
+    /** Casts the single vote of this term. */
     void vote(long candidate) {
         Invariant.check(
                 votedFor == 0 || votedFor == candidate,
@@ -203,7 +205,7 @@ final class ReplicaState {
         commitSavedAt = now;
     }
 
-    /** The first step after a start. A snapshot that had been fetched may have come before the log heard of it. */
+    /** Completes recovery. A crash may have left a fetched snapshot that the log does not reflect yet. */
     void begin() {
         if (snapshot != null && snapshotIndex() > log.base().index() && !log.holds(snapshot.last())) {
             startLogAt(snapshot.last());
@@ -228,7 +230,7 @@ final class ReplicaState {
         return snapshot;
     }
 
-    /** A snapshot of the own state is durable: the log may begin at a base. The same one again may retain less. */
+    /** Compacts the log after a local snapshot. May be repeated for the same snapshot to retain fewer entries. */
     void compact(SnapshotMark taken, long from) {
         Invariant.check(
                 taken.last().index() <= feed.applied(),
@@ -245,17 +247,14 @@ final class ReplicaState {
         }
     }
 
-    /**
-     * A snapshot of another node is durable here that tells nothing new. Those before it are gone, so this one is what
-     * others can be given.
-     */
+    /** Records a fetched snapshot without installing it. It has replaced the older ones, so it is the one to offer. */
     void hold(SnapshotMark fetched) {
         if (fetched.last().index() > snapshotIndex() && log.holds(fetched.last())) {
             snapshot = fetched;
         }
     }
 
-    /** A snapshot of another node is durable here, and tells more than is known to be committed. */
+    /** Installs a fetched snapshot that ends after the commit index. */
     void install(SnapshotMark fetched) {
         EntryId last = fetched.last();
         snapshot = fetched;
@@ -269,7 +268,7 @@ final class ReplicaState {
         feed.restore(commit);
         effects.add(new Effect.Restore(fetched));
         if (leader != 0) {
-            // else a leader under load hears of it only by offering the next one, and so for ever
+            // Acknowledge now. Otherwise a leader under load would keep offering newer snapshots.
             effects.sendWhenDurable(
                     new Message.AppendReply(config.group(), config.self(), leader, term, 0, true, commit, EntryId.ZERO),
                     effects.issued());
@@ -278,7 +277,7 @@ final class ReplicaState {
 
     private void startLogAt(EntryId base) {
         if (!log.holds(base)) {
-            // another history goes; the snapshot is durable, so everything up to its end is
+            // The divergent log is discarded. The snapshot makes everything up to its last entry durable.
             durability.replaced(base.index());
         }
         log.startAt(base);
@@ -300,7 +299,7 @@ final class ReplicaState {
         log.trim(durability.durableIndex());
     }
 
-    /** Cuts a suffix that differs from the leader's log; what is committed never goes (S14). */
+    /** Truncates a suffix that conflicts with the leader's log. Committed entries are never removed (S14). */
     void truncate(long from) {
         Invariant.check(from > commit, "S14", () -> "truncation from " + from + " but committed up to " + commit);
         log.truncateFrom(from);
@@ -351,7 +350,7 @@ final class ReplicaState {
         return leader != 0 && (rests() || now - leaderContact < config.timing().electionTicks());
     }
 
-    /** Whether the group is silent, as far as this replica knows. */
+    /** Returns whether this replica is quiescent. */
     boolean rests() {
         return now < restUntil;
     }
@@ -361,7 +360,7 @@ final class ReplicaState {
         return unreachable.contains(peer) || !speaking.contains(peer);
     }
 
-    /** Gives no vote for a while, also not to itself; a node that is alone has nobody to mislead. */
+    /** Withholds all votes, including its own, while a lease may depend on them. A sole voter need not. */
     void withholdVotes() {
         if (!decidesAlone()) {
             withheldUntil = now + config.timing().bindingTicks();
@@ -377,7 +376,7 @@ final class ReplicaState {
         return Math.max(now, withheldUntil);
     }
 
-    /** How long a leader goes on without a quorum. */
+    /** Returns the number of ticks without quorum contact after which a leader steps down. */
     int patientTicks() {
         return config.timing().electionTicks() + spreadTicks;
     }
@@ -396,8 +395,8 @@ final class ReplicaState {
     }
 
     /**
-     * Length of the wait of somebody who knows that nobody leads. All know who goes first, and each group has an order
-     * of its own: else those who miss the leader of thousands of groups at once would take the votes from each other.
+     * Returns the delay before campaigning when there is known to be no leader. All voters compute the same order,
+     * which differs per group. This avoids split votes when thousands of groups lose their leader at once.
      */
     int drawTurnTicks() {
         int beat = config.timing().heartbeatTicks();
@@ -416,7 +415,7 @@ final class ReplicaState {
         return new SplitMix(voter ^ config.group()).next();
     }
 
-    /** Length of the next election round: short while there is evidence that nobody leads. */
+    /** Returns the timeout of the next election round, which is short while the leader appears to be down. */
     int drawRoundTicks() {
         if (eagerRounds > 0) {
             eagerRounds--;

@@ -24,8 +24,8 @@ final class Replication {
     }
 
     /**
-     * The members have changed: newcomers get the log from an index on. Those who are no members any more get it until
-     * {@link #forget}, so that they learn of it.
+     * Starts replicating to new members at the given index. Removed members keep receiving entries until {@link
+     * #forget}, so that they learn of their removal.
      */
     void follow(long next) {
         for (Membership.Member member : state.members().members()) {
@@ -35,7 +35,7 @@ final class Replication {
         }
     }
 
-    /** Where the log may begin after a snapshot, for the sake of those who are in contact and catch up. */
+    /** Returns the index up to which the log may be compacted without setting back a follower that is catching up. */
     long keeps(long base) {
         long least = base;
         for (Progress each : peers) {
@@ -46,7 +46,7 @@ final class Replication {
         return least;
     }
 
-    /** Lets go of those who are no members any more. */
+    /** Stops replicating to removed members. */
     void forget() {
         peers.removeIf(each -> state.members().member(each.peer) == null);
     }
@@ -94,8 +94,8 @@ final class Replication {
     }
 
     /**
-     * What this follower needs is compacted. Asked again with each heartbeat that comes back, like any probe. The
-     * snapshots of a witness hold no state: it has nothing to offer, and waits for somebody who has.
+     * Offers a snapshot to a follower whose next entries are compacted. Like a probe, the offer is repeated after each
+     * heartbeat reply. A witness offers nothing, because its snapshots contain no state.
      */
     private void offer(Progress to) {
         to.probe(to.next());
@@ -143,7 +143,8 @@ final class Replication {
         if (reply.accepted()) {
             from.matched(reply.match(), request);
         } else if (from.hasLost(reply.request(), reply.match())) {
-            // only a disk that has lost what it had confirmed does that; a learner may begin anew, a voter may not
+            // The follower has lost acknowledged entries. A learner can simply catch up, but a voter must be
+            // readmitted.
             from.lost(request);
             from.probe(state.log.lastAtOrBelow(reply.hint()).index() + 1);
             if (state.electorate().contains(from.peer)) {
@@ -181,10 +182,9 @@ final class Replication {
     }
 
     /**
-     * An append without entries, outside of the window: asks whether the logs agree up to an index. For when everything
-     * arrived there, but no acknowledgement came back since the heartbeat before: it may be lost, and a full window
-     * would then wait for it for ever. The log may begin behind that index by now; who lacks its base says so, and is
-     * offered a snapshot.
+     * Sends an empty append, bypassing the window, to ask whether the logs agree up to an index. Without it, a lost
+     * acknowledgement could block a full window forever. If the index is compacted, the base is used instead; a
+     * follower that rejects it is offered a snapshot.
      */
     private void askAgain(Progress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());
@@ -216,7 +216,7 @@ final class Replication {
         return reached(state.now(), each -> each.contact);
     }
 
-    /** What a majority has reached; only voters count, this leader too only if it is one. */
+    /** Returns the highest value that a majority of the voters has reached. The leader counts only if it is a voter. */
     private long reached(long own, ToLongFunction<Progress> valueOf) {
         return state.electorate()
                 .reached(voter ->

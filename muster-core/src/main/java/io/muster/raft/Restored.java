@@ -34,8 +34,8 @@ public record Restored(
             before = config.index();
         }
         if (snapshot != null && snapshot.last().index() >= terms.base().index()) {
-            // a fetched snapshot may have become durable before the log heard of it: if the log is another history it
-            // goes, and who its members were counts no more
+            // A fetched snapshot may have become durable before the log was updated. If the log conflicts with it, the
+            // log's configurations are discarded.
             EntryId end = snapshot.last();
             configs = terms.holds(end)
                     ? configs.stream()

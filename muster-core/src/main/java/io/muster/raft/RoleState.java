@@ -8,34 +8,26 @@ import java.util.List;
  * state, either itself or a new one. Messages that reach a handler carry the current term.
  */
 sealed interface RoleState permits Follower, Candidate, Leader {
-    /** What to call it. */
     Role role();
 
-    /** Time has passed. */
     RoleState onTick();
 
     /** The first tick at which {@link #onTick} may do something, unless something else happens before. */
     long due();
 
-    /** A leader of this term speaks. */
     RoleState onAppend(Message.Append message);
 
-    /** A leader of this term speaks. */
     RoleState onHeartbeat(Message.Heartbeat message);
 
-    /** A leader of this term speaks. */
     RoleState onSnapshotOffer(Message.SnapshotOffer message);
 
     /** The leader of this term wants this replica to lead. */
     RoleState onTimeoutNow(Message.TimeoutNow message);
 
-    /** A follower answers. */
     RoleState onAppendReply(Message.AppendReply message);
 
-    /** A follower answers. */
     RoleState onHeartbeatReply(Message.HeartbeatReply message);
 
-    /** A voter answers. */
     RoleState onVoteReply(Message.VoteReply message);
 
     /** A follower wants a read index. */
@@ -47,10 +39,8 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** A caller wants a read index; a lease of the leader may be good enough. */
     RoleState onReadAsked(long read, boolean lease);
 
-    /** Somebody wants other members. */
     RoleState onMembershipAsked(long request, List<Membership.Change> changes);
 
-    /** Somebody wants another leader. */
     RoleState onTransferAsked(long request, long target);
 
     /** More writes are durable. */
@@ -65,17 +55,17 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** A connection was made. */
     RoleState onReachable(long peer);
 
-    /** The node of a peer has fallen silent, or speaks again. */
+    /** Handles {@link Input.PeerSilent}. */
     void onSilent(long peer, boolean silent);
 
-    /** The node had no turn since a tick, and heard nobody. A group that is not silent notices that anyway. */
+    /** Handles a pause of this node since the given tick. Only a quiescent group must react; others time out. */
     default RoleState onStoodStill(long since) {
         return this;
     }
 
-    /** Somebody wants a vote of a group that is silent. */
+    /** Handles a vote request that arrives while the group is quiescent. */
     void onDisturbed(long by);
 
-    /** The part ends: answer whoever still waits for it. */
+    /** Answers all pending requests when this role ends. */
     void leave();
 }

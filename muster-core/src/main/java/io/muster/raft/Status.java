@@ -59,8 +59,7 @@ public record Status(
     public record PeerStatus(long peer, long match, long next, long contact, long inflight) {}
 
     /**
-     * What a replica has begun and somebody else has to finish. Never negative, and all of it 0 when nobody wants
-     * anything and everything under way has arrived (S22).
+     * The unfinished work of a replica. The values are never negative, and all are 0 when the group is idle (S22).
      *
      * @param uncommitted bytes that a leader has appended and not committed
      * @param reads reads that wait for a confirmation by the quorum

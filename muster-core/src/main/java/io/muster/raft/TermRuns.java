@@ -179,7 +179,7 @@ public final class TermRuns {
 
     private int runOf(long index) {
         if (index >= starts[count - 1]) {
-            // nearly all questions are about the newest term
+            // Most lookups are for the newest term.
             return count - 1;
         }
         int found = Arrays.binarySearch(starts, 0, count, index);

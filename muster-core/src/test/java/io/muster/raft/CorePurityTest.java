@@ -17,9 +17,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
 /**
- * Rule D2: the core is a function. The same inputs give the same effects in every JVM, so nothing in it may ask for
- * time, chance, threads or the outside, nor iterate what has no defined order. Import-control reads the imports; this
- * test reads the bytecode and so sees fully qualified names and calls as well.
+ * Checks that the core is deterministic: it must not use clocks, unseeded randomness, threads, I/O or unordered
+ * collections. Checkstyle checks only imports; this test reads the bytecode, so it also sees qualified names and calls.
  */
 @AnalyzeClasses(packages = "io.muster.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class CorePurityTest {
@@ -43,7 +42,7 @@ class CorePurityTest {
             "java.lang.annotation.RetentionPolicy",
             "java.lang.annotation.Target");
 
-    /** Threads, chance, the outside, and collections whose order differs between two runs. */
+    /** Classes for threads, randomness and I/O, and collections whose order differs between runs. */
     private static final Set<String> FORBIDDEN = Set.of(
             "java.lang.InheritableThreadLocal",
             "java.lang.Process",

@@ -77,7 +77,7 @@ class FollowerTest {
         assertEquals(3, follower.replica.status().durable());
     }
 
-    /** Seed 4026779: it was removed, came anew, and read the log again up to a time in which its id was alone. */
+    /** A removed node rejoins and replays the log up to a configuration in which it was the only voter. */
     @Test
     void whoeverIsTheOnlyVoterByAnOldConfigurationDoesNotLeadByThat() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);
@@ -91,7 +91,7 @@ class FollowerTest {
         assertEquals(Role.LEADER, alone.replica.status().role());
     }
 
-    /** Seed 4031639: the same after a restart, when it has not heard of any leader yet. */
+    /** A rejoining node must not elect itself after a restart either, before it has heard from a leader. */
     @Test
     void whoeverIsDisownedDoesNotLeadAlone() {
         Probe alone = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);

@@ -105,7 +105,7 @@ class GroupTest {
         assertTrue(committed > 2_000, "the faults left no room for work: " + committed);
     }
 
-    /** F31: 3 to 7 voters, learners, transfers and snapshots, while nodes crash and links break. */
+    /** Runs 3 to 7 voters with learners, transfers and snapshots while nodes crash and links break. */
     @Test
     @Tag("deep")
     void changesOfTheMembersNeverSplitTheHistory() {

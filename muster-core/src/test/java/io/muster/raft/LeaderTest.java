@@ -153,7 +153,7 @@ class LeaderTest {
         assertEquals(1, told.getFirst().commit());
         assertEquals(Message.Heartbeat.NO_ROUND, told.getFirst().round());
         assertEquals(List.of(), leader.tick(1), "once is enough");
-        // as nodes do that know of no such heartbeat
+        // Older nodes reply even to a heartbeat without a round.
         leader.step(new Input.ReadAsked(7, false));
         assertEquals(List.of(), leader.receive(leader.beatReply(2, told.getFirst(), 1)), "it confirms nothing");
     }
@@ -367,7 +367,7 @@ class LeaderTest {
                 .orElseThrow();
     }
 
-    /** F13: else the leader would wait for ever for a follower that lacks what it had acknowledged. */
+    /** Otherwise the leader would wait forever for a follower that has lost acknowledged entries. */
     @Test
     void aVoterThatHasLostWhatItHadAcknowledgedIsNoticedAndServedFromWhereItIs() {
         Probe leader = leader();

@@ -29,7 +29,7 @@ class LeaseTest {
         return messages(effects, Message.Heartbeat.class).getFirst();
     }
 
-    /** Somebody reads by lease, and n2 answers the round some ticks after it has left. */
+    /** Requests a lease read. Node 2 answers the heartbeat round after the given number of ticks. */
     private void lease(int later) {
         Message.Heartbeat round = beat(leader.step(new Input.ReadAsked(5, true)));
         assertTrue(round.binding());

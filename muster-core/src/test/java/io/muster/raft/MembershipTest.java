@@ -83,7 +83,7 @@ class MembershipTest {
         assertThrows(IllegalArgumentException.class, () -> Membership.decode(Payload.wrap(longer)));
     }
 
-    /** Those who leave are members until the change is settled, and no log would take a longer list. */
+    /** Departing members count towards the limit until the change completes. */
     @Test
     void aChangeThatIsTooLargeWhileItLastsIsRefused() {
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 199).toArray());

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One replica under the eye of a test: gives it inputs, returns the exact effects, and plays the disk on demand. */
+/** Drives one replica in a test: passes inputs, returns the effects, and completes writes on demand. */
 final class Probe {
     static final int GROUP = 1;
     static final ElectionTiming TIMING = new ElectionTiming(10, 100, 50);

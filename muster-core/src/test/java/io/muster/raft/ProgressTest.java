@@ -23,7 +23,7 @@ class ProgressTest {
         assertTrue(progress.maySend(), "nothing is under way any more");
     }
 
-    /** It has fetched a snapshot for long, and then comes closer to an end that moves away nearly as fast. */
+    /** After a slow snapshot transfer, the follower catches up only slightly faster than the log grows. */
     @Test
     void theLogIsKeptAsLongAsTheFollowerComesCloser() {
         progress.offered(1_000);

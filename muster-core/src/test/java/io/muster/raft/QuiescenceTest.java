@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A group in which nobody wants anything falls silent, and wakes as soon as anybody needs it. */
+/** Tests that an idle group quiesces and wakes when it is used. */
 class QuiescenceTest {
     private static final int ELECTION = Probe.TIMING.electionTicks();
     private static final int LONG = 10 * ELECTION;
@@ -37,7 +37,7 @@ class QuiescenceTest {
         }
     }
 
-    /** As {@link #answered}, and the disk does what it is asked for. */
+    /** Like {@link #answered}, but also completes all writes. */
     private void idle(int ticks, long... voters) {
         for (int i = 0; i < ticks; i++) {
             answered(leader, 1, voters);
@@ -181,7 +181,7 @@ class QuiescenceTest {
         assertFalse(messages(follower.tick(2 * ELECTION), Message.Vote.class).isEmpty());
     }
 
-    /** Its process was stopped; the others have elected somebody, and nothing has reached it since. */
+    /** The leader was paused, another one was elected, and no message has arrived since. */
     @Test
     void aSilentLeaderThatStoodStillLeadsNoMore() {
         fallSilent();

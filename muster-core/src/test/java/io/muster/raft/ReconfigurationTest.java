@@ -35,7 +35,7 @@ class ReconfigurationTest {
         return probe.replica.status().membership();
     }
 
-    /** S18, B49: else two leaders could begin changes whose majorities miss each other. */
+    /** S18: otherwise two leaders could start changes with disjoint majorities. */
     @Test
     void noChangeBeginsBeforeTheLeaderHasCommittedInItsTerm() {
         Probe leader = Probe.fresh(1).lead(2);
@@ -82,7 +82,7 @@ class ReconfigurationTest {
         assertEquals(List.of(new Effect.Began(7)), only(ask(leader, 4, Standing.VOTER), Effect.Began.class));
     }
 
-    /** MU42, MU45, B52: one change at a time, and both majorities decide until it ends. */
+    /** Only one change runs at a time, and both majorities are needed until it ends (mutants MU42, MU45). */
     @Test
     void aChangeNeedsBothMajoritiesAndEndsByItself() {
         Probe leader = leader();
@@ -108,7 +108,7 @@ class ReconfigurationTest {
         assertEquals(4, leader.replica.status().commit(), "the new voters decide alone");
     }
 
-    /** MU45: also one that needs no joint step. */
+    /** This also applies to a change that needs no joint consensus (mutant MU45). */
     @Test
     void oneChangeAtATime() {
         Probe leader = leader();
@@ -116,7 +116,7 @@ class ReconfigurationTest {
         assertInstanceOf(Refusal.ChangePending.class, refused(ask(leader, 5, Standing.LEARNER)));
     }
 
-    /** Else a slip of the operator would stop a group that works. */
+    /** Otherwise an operator's mistake could stop a healthy group. */
     @Test
     void aChangeThatLeavesNoMajorityInReachIsRefused() {
         Probe leader = leader();
@@ -125,7 +125,7 @@ class ReconfigurationTest {
         assertEquals(List.of(new Effect.Began(7)), only(ask(leader, 3, Standing.GONE), Effect.Began.class));
     }
 
-    /** S24, MU39. */
+    /** Covers invariant S24 and mutant MU39. */
     @Test
     void aLearnerCountsForNothing() {
         Probe leader = leader();
@@ -137,7 +137,7 @@ class ReconfigurationTest {
         assertEquals(2, leader.replica.status().commit());
     }
 
-    /** B53, MU49. */
+    /** Covers mutant MU49. */
     @Test
     void aRemovedLeaderDoesNotCountItselfTellsTheEndAndGoes() {
         Probe leader = leader();
@@ -154,7 +154,10 @@ class ReconfigurationTest {
         assertEquals(Role.LEARNER, leader.replica.status().role());
     }
 
-    /** Thesis, section 4.2.2: nobody else may hold the entry that takes its vote away, and then nobody else wins. */
+    /**
+     * The outgoing voter may be the only node with the newest entry, and so the only electable one (Raft thesis,
+     * section 4.2.2).
+     */
     @Test
     void whoLosesItsVoteStandsUntilItKnowsThatThisIsCommitted() {
         Probe leaving = Probe.fresh(1);
@@ -170,7 +173,7 @@ class ReconfigurationTest {
         assertTrue(messages(leaving.tick(1_000), Message.Vote.class).isEmpty());
     }
 
-    /** S17, MU46. */
+    /** Covers invariant S17 and mutant MU46. */
     @Test
     void aConfigurationThatIsCutOffGivesWayToTheOneBefore() {
         Probe old = leader();
@@ -181,7 +184,9 @@ class ReconfigurationTest {
         assertEquals(3, members(old).members().size());
     }
 
-    /** B17, B22, E4: only who holds everything is told, and then needs neither timeout nor pre-vote. */
+    /**
+     * E4: the target is told to campaign only once it has the whole log, and then skips the timeout and the pre-vote.
+     */
     @Test
     void aTransferWaitsForTheLogAndThenElectsAtOnce() {
         Probe leader = leader();
@@ -204,7 +209,7 @@ class ReconfigurationTest {
         assertEquals(2, vote.term());
     }
 
-    /** E5, B21. */
+    /** Covers invariant E5. */
     @Test
     void aTransferThatComesToNothingEndsAndWritesGoOn() {
         Probe leader = leader();

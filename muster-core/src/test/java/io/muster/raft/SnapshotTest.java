@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-    /** With so many snapshots the log begins anew, whoever is behind. */
+    /** After this many snapshots the log is compacted even if a follower still needs it. */
     private static final int KEPT = 17;
 
     private static final Payload MEMBERS = Membership.ofVoters(1, 2, 3).encode();
@@ -91,7 +91,7 @@ class SnapshotTest {
         assertEquals(new EntryId(5, 1), gone.base());
     }
 
-    /** Seed 1000: the question about an index below the base had no term to name, and the loop died of that. */
+    /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
     void aFollowerWhoseAcknowledgementIsOverdueIsAskedAtTheBaseIfTheLogBeginsLaterNow() {
         Probe leader = leader();
@@ -112,7 +112,7 @@ class SnapshotTest {
         assertTrue(asked.entries().isEmpty());
     }
 
-    /** What was read for a follower has begun right behind the base when the question left. */
+    /** The entries directly followed the base of the log when the fetch was issued. */
     @Test
     void entriesThatWereReadWhileTheirPlaceWasCompactedAreNotSent() {
         Probe leader = new Probe(1, Probe.log(1, 0, 1, 1, 1), 1, 2, 3).lead(2);
@@ -191,7 +191,7 @@ class SnapshotTest {
         assertEquals(Role.LEARNER, follower.replica.status().role());
     }
 
-    /** The store keeps only the newest, so the one before could not be given to anybody. */
+    /** The store keeps only the newest snapshot, so an older one could not be served. */
     @Test
     void whoeverLeadsOffersTheSnapshotThatItHasFetchedLast() {
         Probe leader = leader();
@@ -202,7 +202,7 @@ class SnapshotTest {
         assertEquals(new EntryId(5, 1), offer.mark().last());
     }
 
-    /** The follower has a snapshot of somebody whom a later leader has brought further than this one ever was. */
+    /** The follower has installed a snapshot with entries of a later leader. */
     @Test
     void aLeaderWhoseFollowerHoldsMoreIsNoneAnyMore() {
         Probe leader = leader();
@@ -210,7 +210,7 @@ class SnapshotTest {
         assertNotEquals(Role.LEADER, leader.replica.status().role());
     }
 
-    /** B66, MU50. */
+    /** Covers mutant MU50. */
     @Test
     void aSnapshotOfWhatIsCommittedHereChangesNothing() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
@@ -219,7 +219,7 @@ class SnapshotTest {
         assertEquals(3, follower.replica.status().last());
     }
 
-    /** B66: an answer would count as if both had the same entries. */
+    /** An acknowledgement would wrongly tell the leader that the logs match. */
     @Test
     void aSnapshotThatContradictsWhatIsCommittedHereIsNotAcknowledged() {
         Probe follower = Probe.fresh(1);
@@ -229,7 +229,7 @@ class SnapshotTest {
         assertNotNull(follower.replica.halted());
     }
 
-    /** MU50: the log went on while it was fetched, and begins behind it now. */
+    /** The log was compacted past the snapshot during the fetch (mutant MU50). */
     @Test
     void aSnapshotThatWasOvertakenChangesNothing() {
         Probe follower = Probe.fresh(1);
@@ -242,7 +242,7 @@ class SnapshotTest {
         assertEquals(3, follower.replica.status().commit());
     }
 
-    /** MU51: what was acknowledged behind the snapshot is still needed by whoever counts on it. */
+    /** The leader relies on the entries acknowledged after the snapshot (mutant MU51). */
     @Test
     void entriesBehindAFetchedSnapshotStayIfTheyBelongToIt() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2, 2), 1, 2, 3);
@@ -252,7 +252,7 @@ class SnapshotTest {
         assertEquals(3, follower.replica.status().commit());
     }
 
-    /** A crash between the name of the snapshot and the record in the log. */
+    /** The node crashed after the snapshot became durable and before the log recorded it. */
     @Test
     void aRestartWithASnapshotThatTheLogHasNotHeardOfGoesOnBehindIt() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2).with(mark(9, 2)), 1, 2, 3);
@@ -261,7 +261,7 @@ class SnapshotTest {
         assertNull(follower.replica.halted());
     }
 
-    /** The same crash: the log was another history, and so was who its members were (S17). */
+    /** After a crash during installation, the configurations of the divergent log must be ignored (S17). */
     @Test
     void aRestartWithASnapshotThatContradictsTheLogHasItsMembers() {
         TermRuns runs = new TermRuns();
@@ -275,7 +275,7 @@ class SnapshotTest {
         assertEquals(3, follower.replica.status().last());
     }
 
-    /** A log of the application's own making was lost, and the snapshots beside it were not. */
+    /** A custom log store lost its data, but the snapshots survived. */
     @Test
     void aRestartWithASnapshotAndNoLogBeginsInTheTermOfTheSnapshot() {
         Probe follower = new Probe(1, Restored.empty().with(mark(9, 4)), 1, 2, 3);
@@ -298,7 +298,7 @@ class SnapshotTest {
         assertThrows(InvariantViolation.class, () -> new Probe(1, gap, 1, 2, 3));
     }
 
-    /** B41: nothing below its base matches anything, and nothing there is cut. */
+    /** Entries below the base of the log are neither compared nor truncated. */
     @Test
     void anOldAppendThatBeginsBelowTheBaseIsTakenFromTheBaseOn() {
         Probe follower = Probe.fresh(1);

@@ -8,9 +8,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group over a toy network and toy disks, driven by one seeded loop: enough to let whole elections, logs, snapshots
- * and changes of the members meet in the core's own tests. Real bytes, real files and all invariants are the business
- * of the simulator in muster-testing.
+ * Runs a group on an in-memory network and disks from one seed, for tests of elections, replication, snapshots and
+ * membership changes. The simulator in muster-testing covers encoding, files and the full set of invariants.
  */
 final class ToyGroup {
     private record Flying(Message message, int fromIncarnation, int toIncarnation) {}
@@ -28,21 +27,21 @@ final class ToyGroup {
     private long token;
     /** How many changes of the members and transfers have begun. */
     int begun;
-    /** Key of the node that keeps no state, 0 for none; to be set before anybody has a snapshot. */
+    /** Node key of the witness, or 0. Must be set before any snapshot is taken. */
     private final long witness;
-    /** How often that one was elected. */
+    /** How often the witness was elected. */
     int witnessLed;
 
     ToyGroup(int size, long seed) {
         this(size, 0, seed, Probe.TIMING);
     }
 
-    /** With nodes that run and are no members yet. */
+    /** Creates a group with additional running nodes that are not members yet. */
     ToyGroup(int size, int strangers, long seed, ElectionTiming timing) {
         this(size, strangers, seed, timing, 0);
     }
 
-    /** With a node that keeps no state. */
+    /** Creates a group with a witness. */
     ToyGroup(int size, int strangers, long seed, ElectionTiming timing, long witness) {
         this.timing = timing;
         this.witness = witness;
@@ -100,7 +99,7 @@ final class ToyGroup {
         }
     }
 
-    /** A snapshot arrives, whichever the other node has by now; the node may die before its log hears of it. */
+    /** Delivers the source node's current snapshot. The receiver may crash before its log records it. */
     private void fetch(ToyNode node) {
         ToyNode from = node(node.fetchFrom);
         ToyNode.Saved offered = from.saved;
@@ -123,7 +122,7 @@ final class ToyGroup {
         }
     }
 
-    /** A node saves its state, and its log need not begin at 1 any more. */
+    /** Takes a snapshot, which allows the node to compact its log. */
     void snapshot(ToyNode node) {
         ToyNode.Saved old = node.saved;
         boolean fresh = !node.applied.isEmpty()
@@ -160,7 +159,7 @@ final class ToyGroup {
         }
     }
 
-    /** Asks all nodes for the same; only a leader begins it. */
+    /** Submits the change to every node. Only a leader starts it. */
     void change(List<Membership.Change> changes) {
         nodes.forEach(node -> step(node, new Input.MembershipAsked(++token, changes)));
     }

@@ -25,7 +25,7 @@ final class ToyNode {
     Effects effects = new Effects();
     final List<Entry> applied = new ArrayList<>();
     int incarnation;
-    /** Who has offered a snapshot that is to be fetched, 0 if nobody. */
+    /** Node key from which to fetch a snapshot, or 0. */
     long fetchFrom;
 
     ToyNode(long key) {

@@ -41,7 +41,7 @@ class VotingTest {
         assertTrue(messages(again, Message.VoteReply.class).getFirst().granted(), "the same candidate again (E6)");
     }
 
-    /** A late double of a request, after the candidate has won and the voter has taken its first entry. */
+    /** A duplicate request arrives after the candidate has won and the voter has appended its first entry. */
     @Test
     @Tag("E6")
     void aVoteThatWasGivenStaysGivenWhenTheLogHasGrown() {
@@ -173,7 +173,7 @@ class VotingTest {
         assertEquals(0, voter.replica.status().term());
     }
 
-    /** B51: it may vote by a log that is newer than its own, and nobody could lead without it. */
+    /** The node may be a voter in a newer configuration, and the election may depend on its vote. */
     @Test
     void aNodeThatDoesNotKnowOfItsVoteGivesItAllTheSame() {
         Probe learner = new Probe(9, Restored.empty(), 1, 2, 3);

@@ -117,7 +117,7 @@ class WitnessTest {
         assertTrue(witnessLed >= 200, "the witness led " + witnessLed + " times");
     }
 
-    /** Where logs are compacted as well, all three must be there in the end: the witness may lack what one needs. */
+    /** With compaction, all three nodes must be up at the end, because the witness cannot supply a snapshot. */
     @Test
     void anyTwoGoOnAfterCrashesLossAndPartitions() {
         int committed = 0;

@@ -20,69 +20,37 @@ public final class Electorate {
         this.outgoing = outgoing;
     }
 
-    /**
-     * One set of voters decides.
-     *
-     * @param voters who votes
-     * @return the electorate
-     */
+    /** Returns an electorate with a single set of voters. */
     public static Electorate of(VoterSet voters) {
         return new Electorate(voters, VoterSet.NONE);
     }
 
-    /**
-     * Two sets decide together.
-     *
-     * @param voters who votes after the change
-     * @param outgoing who voted before it; {@link VoterSet#NONE} if no change is under way
-     * @return the electorate
-     */
+    /** Returns an electorate of new and outgoing voters. It is not joint if {@code outgoing} is empty. */
     public static Electorate joint(VoterSet voters, VoterSet outgoing) {
         return new Electorate(voters, outgoing);
     }
 
-    /**
-     * Who votes, and goes on to vote after the change if there is one.
-     *
-     * @return the voters
-     */
+    /** Returns the voters; during joint consensus, those of the new configuration. */
     public VoterSet voters() {
         return voters;
     }
 
-    /**
-     * Who voted before the change that is under way, and does until its end.
-     *
-     * @return nobody if there is none
-     */
+    /** Returns the voters of the old configuration during joint consensus, otherwise an empty set. */
     public VoterSet outgoing() {
         return outgoing;
     }
 
-    /**
-     * Whether a change of the voters is under way.
-     *
-     * @return true while two sets decide
-     */
+    /** Returns whether joint consensus is in progress. */
     public boolean joint() {
         return outgoing.size() > 0;
     }
 
-    /**
-     * Whether the answer of a node matters.
-     *
-     * @param key node key
-     * @return true if it is in one of the sets
-     */
+    /** Returns whether the node is a voter in either set. */
     public boolean contains(long key) {
         return voters.contains(key) || outgoing.contains(key);
     }
 
-    /**
-     * Everybody whose answer matters.
-     *
-     * @return their keys in ascending order, each once
-     */
+    /** Returns the distinct keys of both sets in ascending order. */
     public List<Long> keys() {
         if (!joint()) {
             return voters.keys();
@@ -92,22 +60,14 @@ public final class Electorate {
         return new ArrayList<>(keys);
     }
 
-    /**
-     * Whether those who fulfil a condition can decide.
-     *
-     * @param agrees tells of a voter whether it does
-     * @return true if they are a majority of each set
-     */
+    /** Returns whether the voters that match the predicate form a majority of each set. */
     public boolean decidedBy(LongPredicate agrees) {
         return missing(voters, agrees) <= 0 && (!joint() || missing(outgoing, agrees) <= 0);
     }
 
     /**
-     * Whether those who fulfil a condition can keep all others from deciding.
-     *
-     * @param refuses tells of a voter whether it does
-     * @return true if neither set has a majority without them, since somebody may know one of the two only; false if
-     *     nobody votes
+     * Returns whether neither set has a majority without the voters that match the predicate. Both sets must be blocked
+     * because a node may know only one of them. Returns false if there are no voters.
      */
     public boolean blockedBy(LongPredicate refuses) {
         LongPredicate others = refuses.negate();
@@ -123,23 +83,13 @@ public final class Electorate {
         return missing;
     }
 
-    /**
-     * The highest value that a majority of each set has reached: the heart of commit and of read confirmation.
-     *
-     * @param valueOf what a voter has reached
-     * @return the value
-     */
+    /** Returns the highest value that a majority of each set has reached, for commit and read confirmation. */
     public long reached(LongUnaryOperator valueOf) {
         long now = reached(voters, valueOf);
         return joint() ? Math.min(now, reached(outgoing, valueOf)) : now;
     }
 
-    /**
-     * Whether one node can decide by itself.
-     *
-     * @param key node key
-     * @return true if there is no other voter
-     */
+    /** Returns whether the node is the only voter. */
     public boolean isOnly(long key) {
         return isOnly(voters, key) && (!joint() || isOnly(outgoing, key));
     }

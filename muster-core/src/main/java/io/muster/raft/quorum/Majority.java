@@ -12,7 +12,7 @@ public final class Majority {
      */
     public static long reached(long[] values) {
         long[] sorted = new long[values.length];
-        // few voters and many looks: this costs less than a sort that is made for any length
+        // Insertion sort: this runs often on very few values, where it beats a general sort.
         for (int i = 0; i < values.length; i++) {
             int at = i;
             for (; at > 0 && sorted[at - 1] > values[i]; at--) {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The voters of a group: distinct node keys in ascending order, and the size of their majority. Immutable. */
 public final class VoterSet {
-    /** Nobody votes: what a node knows that nobody has taken in yet. No majority of it can be reached. */
+    /** The empty set, used by a node that has not been admitted yet. It never has a majority. */
     public static final VoterSet NONE = new VoterSet(new long[0]);
 
     private final long[] keys;
@@ -53,14 +53,9 @@ public final class VoterSet {
         return keys.length / 2 + 1;
     }
 
-    /**
-     * Whether a node votes.
-     *
-     * @param key node key
-     * @return true if it is in the set
-     */
+    /** Returns whether the node is a voter. */
     public boolean contains(long key) {
-        // so few that a look at each is the quickest
+        // A linear scan is fastest for so few keys.
         for (long each : keys) {
             if (each == key) {
                 return true;

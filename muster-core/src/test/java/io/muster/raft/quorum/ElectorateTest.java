@@ -32,7 +32,7 @@ class ElectorateTest {
         return electorate.blockedBy(key -> (bits >> (key - 1) & 1) == 1);
     }
 
-    /** S18, by trying all: what decides before, during and after a change has a node in common with its neighbour. */
+    /** S18: checks exhaustively that the quorums of consecutive configurations intersect. */
     @Test
     void quorumsOfNeighbouringConfigurationsIntersect() {
         int pairs = 0;
@@ -47,7 +47,7 @@ class ElectorateTest {
                     assertFalse(decide(before, some) && decide(during, others));
                     assertFalse(decide(during, some) && decide(during, others));
                     assertFalse(decide(during, some) && decide(after, others));
-                    // whoever blocks a configuration blocks those that the others may know besides
+                    // A set that blocks one configuration also blocks the adjacent ones.
                     assertFalse(block(before, some) && (decide(before, others) || decide(during, others)));
                     assertFalse(block(during, some) && (decide(before, others) || decide(during, others)));
                     assertFalse(block(after, some) && (decide(during, others) || decide(after, others)));
