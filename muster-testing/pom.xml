@@ -17,9 +17,9 @@
   <properties>
     <module.name>io.muster.testing</module.name>
     <test.jvms>2</test.jvms>
-    <!-- simulations make much garbage and keep little: the simplest collector costs them least -->
+    <!-- Simulations allocate mostly short-lived objects, for which the serial collector is cheapest. -->
     <test.jvm.args>-Xms1g -Xmx3g -Xmn600m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${test.jit} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
-    <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
+    <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>
 
@@ -33,7 +33,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- For @MusterTest only: whoever uses it has all three, in the version and with the implementations of his choice. -->
+    <!-- Only @MusterTest needs these three. Its users supply their own versions and implementations. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

@@ -44,11 +44,11 @@ final class ApplyFeed {
     /** Passes entries up to the given index to the state machine, within the byte limit. */
     void advance(long upTo, Effects effects) {
         while (handed < upTo && !fetching && outstandingBytes < bytesMax) {
-            long room = bytesMax - outstandingBytes;
-            List<Entry> entries = log.slice(handed + 1, upTo, room);
+            long freeBytes = bytesMax - outstandingBytes;
+            List<Entry> entries = log.slice(handed + 1, upTo, freeBytes);
             if (entries.isEmpty()) {
                 fetching = true;
-                effects.add(new Effect.Fetch(0, handed + 1, upTo, room));
+                effects.add(new Effect.Fetch(0, handed + 1, upTo, freeBytes));
             } else {
                 hand(entries, effects);
             }

@@ -25,7 +25,7 @@ final class Candidate implements RoleState {
         this.tally = new Tally(state.electorate());
         this.deadline = state.now() + state.drawRoundTicks();
         this.voteSequence = state.termSequence();
-        state.restUntil = ReplicaState.NEVER;
+        state.quiescentUntil = ReplicaState.NEVER;
     }
 
     /** Starts a pre-vote. A sole voter proceeds directly to the election. */

@@ -17,7 +17,7 @@ final class Follower implements RoleState {
     private Follower(ReplicaState state, int wait) {
         this.state = state;
         this.deadline = state.now() + wait;
-        state.restUntil = ReplicaState.NEVER;
+        state.quiescentUntil = ReplicaState.NEVER;
     }
 
     /** Returns the initial role. Its timeout is short, so that a restarted cluster elects a leader quickly. */
@@ -45,7 +45,7 @@ final class Follower implements RoleState {
         if (state.now() < deadline) {
             return this;
         }
-        return state.mayStand() && !state.withholdsVotes() ? Candidate.preVote(state) : this;
+        return state.mayCampaign() && !state.withholdsVotes() ? Candidate.preVote(state) : this;
     }
 
     @Override
@@ -66,7 +66,7 @@ final class Follower implements RoleState {
         state.heardCommit = Math.max(state.heardCommit, commit);
         state.eagerRounds = 0;
         state.needed = false;
-        state.restUntil = ReplicaState.NEVER;
+        state.quiescentUntil = ReplicaState.NEVER;
         deadline = state.now() + state.drawElectionTicks();
         if (changed) {
             state.announce(role());
@@ -193,11 +193,11 @@ final class Follower implements RoleState {
         if (message.round() == Message.Heartbeat.NO_ROUND) {
             return this;
         }
-        boolean rests = message.resting() && mayRest(message);
+        boolean rests = message.resting() && mayQuiesce(message);
         if (rests) {
             // Longer than the leader's quiescent period, so that the leader renews it in time.
-            state.restUntil = state.now() + 2L * state.config.timing().restTicks();
-            deadline = state.restUntil;
+            state.quiescentUntil = state.now() + 2L * state.config.timing().restTicks();
+            deadline = state.quiescentUntil;
         }
         state.effects.sendWhenDurable(
                 new Message.HeartbeatReply(
@@ -214,7 +214,7 @@ final class Follower implements RoleState {
     }
 
     /** Returns whether this replica is fully caught up and its node would detect a failure of the leader's node. */
-    private boolean mayRest(Message.Heartbeat message) {
+    private boolean mayQuiesce(Message.Heartbeat message) {
         long last = state.log.lastIndex();
         return message.sent() == last
                 && verified == last
@@ -227,7 +227,7 @@ final class Follower implements RoleState {
      * Ends quiescence and asks the leader for heartbeats. {@code heard} is the tick of the last contact with its node.
      */
     private void wake(long heard) {
-        state.restUntil = ReplicaState.NEVER;
+        state.quiescentUntil = ReplicaState.NEVER;
         state.leaderContact = heard;
         deadline = heard + state.drawElectionTicks();
         state.effects.sendWhenDurable(
@@ -264,7 +264,7 @@ final class Follower implements RoleState {
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
         boolean complete = state.log.last().equals(message.last())
                 && state.durability.durableIndex() == message.last().index();
-        return complete && state.votes() && state.mayStand() && !state.config.witness()
+        return complete && state.votes() && state.mayCampaign() && !state.config.witness()
                 ? Candidate.campaign(state, true)
                 : this;
     }
@@ -308,7 +308,7 @@ final class Follower implements RoleState {
             // A broken connection only suggests that the leader has failed. The pre-vote will confirm it.
             state.leader = 0;
             state.leaderContact = ReplicaState.NEVER;
-            state.restUntil = ReplicaState.NEVER;
+            state.quiescentUntil = ReplicaState.NEVER;
             state.eagerRounds = 8;
             deadline = state.soonestVote() + state.drawTurnTicks();
             state.announce(role());

@@ -22,13 +22,13 @@ final class Leader implements RoleState {
     private final LeadershipTransfer transfer;
     private final ReadRounds reads = new ReadRounds();
     private final LeaderLease lease;
-    private final Quiescence silence;
+    private final Quiescence quiescence;
     private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
     private long uncommittedBytes;
     private long round;
     private long beatAt;
     // Tick at which the leader steps down without further quorum contact. Recomputed when the voters change.
-    private long patientUntil;
+    private long stepDownAt;
     // commit index of the last heartbeat to all, answered or not
     private long toldCommit;
 
@@ -38,8 +38,8 @@ final class Leader implements RoleState {
         this.reconfiguration = new Reconfiguration(state, replication);
         this.lease = new LeaderLease(state.config.timing());
         this.transfer = new LeadershipTransfer(state, replication, lease);
-        this.silence = new Quiescence(state, replication);
-        state.restUntil = ReplicaState.NEVER;
+        this.quiescence = new Quiescence(state, replication);
+        state.quiescentUntil = ReplicaState.NEVER;
     }
 
     /** Takes over: a no-op of the new term makes everything before it committable. */
@@ -103,7 +103,7 @@ final class Leader implements RoleState {
         }
         state.append(entries);
         if (state.configurations.latestIndex() >= entries.getFirst().index()) {
-            patientUntil = state.now();
+            stepDownAt = state.now();
             replication.follow(entries.getFirst().index());
         }
         uncommitted.addLast(new Uncommitted(entries.getLast().index(), bytes));
@@ -113,13 +113,13 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onTick() {
-        if (silence.lasts()) {
+        if (quiescence.lasts()) {
             return this;
         }
-        silence.end();
+        quiescence.end();
         long heard = Math.min(replication.quorumContact(), state.durability.waitingSince(state.now()));
-        patientUntil = heard + state.patientTicks();
-        if (state.now() >= patientUntil) {
+        stepDownAt = heard + state.stepDownTicks();
+        if (state.now() >= stepDownAt) {
             return stepDown();
         }
         transfer.tick();
@@ -135,10 +135,10 @@ final class Leader implements RoleState {
     @Override
     public long due() {
         if (state.rests()) {
-            return silence.due();
+            return quiescence.due();
         }
         boolean urgent = state.commit() > toldCommit || transfer.underway();
-        return urgent ? state.now() : Math.min(beatAt, patientUntil);
+        return urgent ? state.now() : Math.min(beatAt, stepDownAt);
     }
 
     /** Refuses pending reads and becomes a follower without a known leader. */
@@ -159,7 +159,7 @@ final class Leader implements RoleState {
         beatAt = state.now() + state.config.timing().heartbeatTicks();
         boolean binding = lease.begins(round, state.now());
         // A lease read wakes the group, so heartbeats are binding only while the group is active.
-        beat(round, binding, silence.begins(round, reads.size() == 0 && !transfer.underway()));
+        beat(round, binding, quiescence.begins(round, reads.size() == 0 && !transfer.underway()));
     }
 
     /** Announces the commit index without waiting for the next heartbeat round. Followers do not reply. */
@@ -186,19 +186,19 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onProposed(List<Proposal> proposals) {
-        silence.wake();
+        quiescence.wake();
         List<Entry> entries = new ArrayList<>(proposals.size());
         long index = state.log.lastIndex();
-        long room = state.config.limits().uncommittedBytes() - uncommittedBytes;
+        long freeBytes = state.config.limits().uncommittedBytes() - uncommittedBytes;
         for (Proposal proposal : proposals) {
-            Refusal refusal = refusal(proposal, room);
+            Refusal refusal = refusal(proposal, freeBytes);
             if (refusal != null) {
                 state.effects.add(new Effect.RefuseProposal(proposal.token(), refusal));
                 continue;
             }
             Entry entry = new Entry(++index, state.term(), proposal.kind(), proposal.payload());
             entries.add(entry);
-            room -= entry.bytes();
+            freeBytes -= entry.bytes();
             state.effects.add(new Effect.Accepted(proposal.token(), entry.id()));
         }
         if (!entries.isEmpty()) {
@@ -207,7 +207,7 @@ final class Leader implements RoleState {
         return this;
     }
 
-    private @Nullable Refusal refusal(Proposal proposal, long room) {
+    private @Nullable Refusal refusal(Proposal proposal, long freeBytes) {
         int size = proposal.payload().size();
         if (state.config.witness()) {
             // A witness has no state machine to compute the result.
@@ -225,8 +225,9 @@ final class Leader implements RoleState {
                     (int) voters.keys().stream().filter(replication::reaches).count();
             return new Refusal.NoQuorum(reachable, voters.majority());
         }
-        boolean idle = uncommittedBytes == 0 && room == state.config.limits().uncommittedBytes();
-        if (!idle && size + Entry.OVERHEAD > room) {
+        boolean idle =
+                uncommittedBytes == 0 && freeBytes == state.config.limits().uncommittedBytes();
+        if (!idle && size + Entry.OVERHEAD > freeBytes) {
             return new Refusal.Overloaded("uncommitted bytes");
         }
         return null;
@@ -275,7 +276,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
-        silence.wake();
+        quiescence.wake();
         Refusal refusal = reconfiguration.refusal(changes);
         answer(request, refusal);
         if (refusal == null) {
@@ -286,7 +287,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onTransferAsked(long request, long target) {
-        silence.wake();
+        quiescence.wake();
         answer(request, transfer.begin(target));
         return this;
     }
@@ -317,7 +318,7 @@ final class Leader implements RoleState {
         if (from != null) {
             from.contact = state.now();
             replication.replied(from, message);
-            silence.check();
+            quiescence.check();
             return advance();
         }
         return this;
@@ -334,9 +335,9 @@ final class Leader implements RoleState {
             long confirmed = replication.confirmedRound();
             lease.confirmed(confirmed);
             answer(reads.takeConfirmed(confirmed));
-            silence.answered(from, message);
+            quiescence.answered(from, message);
         } else {
-            silence.wake();
+            quiescence.wake();
         }
         return this;
     }
@@ -354,7 +355,7 @@ final class Leader implements RoleState {
     }
 
     private void ask(long reader, long read, boolean byLease) {
-        silence.wake();
+        quiescence.wake();
         ReadRounds.Waiting asked = new ReadRounds.Waiting(reader, read, state.commit(), 0);
         if (byLease) {
             lease.want(state.now());
@@ -423,7 +424,7 @@ final class Leader implements RoleState {
         Progress progress = replication.peer(peer);
         if (progress != null) {
             replication.restart(progress);
-            silence.lost(progress, state.now());
+            quiescence.lost(progress, state.now());
         }
         return this;
     }
@@ -432,28 +433,28 @@ final class Leader implements RoleState {
     public void onSilent(long peer, boolean silent) {
         Progress progress = replication.peer(peer);
         if (progress != null && silent) {
-            silence.lost(progress, state.now() - state.config.timing().silentTicks());
+            quiescence.lost(progress, state.now() - state.config.timing().silentTicks());
         } else if (progress != null) {
-            silence.wake();
+            quiescence.wake();
         }
     }
 
     @Override
     public RoleState onStoodStill(long since) {
-        silence.end(since);
+        quiescence.end(since);
         return onTick();
     }
 
     @Override
     public void onDisturbed(long by) {
-        silence.wake();
+        quiescence.wake();
     }
 
     @Override
     public RoleState onReachable(long peer) {
         Progress progress = replication.peer(peer);
         if (progress != null) {
-            silence.wake();
+            quiescence.wake();
             replication.restart(progress);
             beat();
             replication.send(progress);
@@ -489,7 +490,7 @@ final class Leader implements RoleState {
 
     @Override
     public void leave() {
-        silence.leave();
+        quiescence.leave();
         for (ReadRounds.Waiting each : reads.takeAll()) {
             refuseRead(each, new Refusal.NotLeader(0));
         }

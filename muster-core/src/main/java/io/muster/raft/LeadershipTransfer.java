@@ -75,9 +75,9 @@ final class LeadershipTransfer {
 
     /** Tells a caught-up voter, if there is one, to campaign because this leader is about to step down. */
     void abdicate() {
-        Progress heir = best();
-        if (heir != null && heir.match() == state.log.lastIndex()) {
-            tell(heir.peer);
+        Progress successor = best();
+        if (successor != null && successor.match() == state.log.lastIndex()) {
+            tell(successor.peer);
         }
     }
 

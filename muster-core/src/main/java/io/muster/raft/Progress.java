@@ -39,7 +39,7 @@ final class Progress {
     /** Highest confirmation round that it has answered. */
     long ackedRound;
     /** The round in which the follower agreed to quiesce, or 0. */
-    long restedRound;
+    long quiescedRound;
 
     Progress(long peer, ReplicationLimits limits, long next, long now) {
         this.peer = peer;

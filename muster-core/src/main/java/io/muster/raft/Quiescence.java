@@ -18,7 +18,7 @@ final class Quiescence {
     private long asked;
     private boolean resting;
     // Whether the last round proposed to quiesce. A follower may have done so even if its reply was lost.
-    private boolean missed;
+    private boolean proposed;
 
     Quiescence(ReplicaState state, Replication replication) {
         this.state = state;
@@ -33,7 +33,7 @@ final class Quiescence {
 
     /** Returns the first tick at which quiescence may end without an input. */
     long due() {
-        return state.durability.unreported() == 0 ? state.restUntil : state.now();
+        return state.durability.unreported() == 0 ? state.quiescentUntil : state.now();
     }
 
     /** Ends quiescence, if any. Quiescent followers count as heard until now, since their nodes were in contact. */
@@ -45,7 +45,7 @@ final class Quiescence {
     void end(long heard) {
         if (resting) {
             resting = false;
-            state.restUntil = ReplicaState.NEVER;
+            state.quiescentUntil = ReplicaState.NEVER;
             for (Progress each : replication.peers()) {
                 if (rests(each)) {
                     each.contact = Math.max(each.contact, heard);
@@ -64,24 +64,24 @@ final class Quiescence {
 
     /** Records the start of a heartbeat round and returns whether it proposes to quiesce. */
     boolean begins(long round, boolean idle) {
-        boolean asks = idle && state.now() - busyAt >= state.idleTicks() && level();
+        boolean asks = idle && state.now() - busyAt >= state.idleTicks() && allCaughtUp();
         asked = !asks ? 0 : asked == 0 ? round : asked;
-        missed = asks;
-        fall();
+        proposed = asks;
+        quiesceIfAgreed();
         return asks;
     }
 
-    private void fall() {
+    private void quiesceIfAgreed() {
         if (!resting && asked > 0 && agreed()) {
             resting = true;
-            state.restUntil = state.now() + state.config.timing().restTicks();
+            state.quiescentUntil = state.now() + state.config.timing().restTicks();
         }
     }
 
     /** Records whether a follower's heartbeat reply agrees to quiesce. */
     void answered(Progress from, Message.HeartbeatReply reply) {
-        from.restedRound = reply.resting() ? reply.round() : 0;
-        fall();
+        from.quiescedRound = reply.resting() ? reply.round() : 0;
+        quiesceIfAgreed();
         check();
     }
 
@@ -90,7 +90,7 @@ final class Quiescence {
         if (resting && rests(peer)) {
             peer.contact = Math.max(heard, peer.contact);
         }
-        peer.restedRound = 0;
+        peer.quiescedRound = 0;
         check();
     }
 
@@ -106,7 +106,7 @@ final class Quiescence {
      * because this node is still up.
      */
     void leave() {
-        if (missed) {
+        if (proposed) {
             for (Progress each : replication.peers()) {
                 state.effects.sendWhenDurable(
                         new Message.HeartbeatReply(
@@ -117,11 +117,11 @@ final class Quiescence {
     }
 
     private boolean rests(Progress peer) {
-        return asked > 0 && peer.restedRound >= asked;
+        return asked > 0 && peer.quiescedRound >= asked;
     }
 
     private boolean agreed() {
-        return level()
+        return allCaughtUp()
                 && replication.peers().stream().allMatch(each -> state.absent(each.peer) || rests(each))
                 && state.electorate().decidedBy(voter -> voter == state.config.self() || rests(voter));
     }
@@ -132,7 +132,7 @@ final class Quiescence {
     }
 
     /** Returns whether all entries are committed and durable, locally and on every reachable peer. */
-    private boolean level() {
+    private boolean allCaughtUp() {
         long last = state.log.lastIndex();
         return state.committedInTerm()
                 && state.commit() == last

@@ -171,7 +171,7 @@ public final class Replica {
         if (message instanceof Message.Vote vote) {
             answer(vote);
         } else if (message.term() < state.term() && !preVoteReply(message)) {
-            teachTerm(message);
+            reportTerm(message);
         } else {
             if (message.term() > state.term()) {
                 follow(message.term());
@@ -228,7 +228,7 @@ public final class Replica {
      * nothing: the receiver may lead the current term by now and could mistake it for the reply to a new request with
      * the same number (RD2).
      */
-    private void teachTerm(Message message) {
+    private void reportTerm(Message message) {
         int group = message.group();
         long self = state.config.self();
         switch (message) {
@@ -353,11 +353,11 @@ public final class Replica {
     /** Returns an immutable view of the current state. */
     public Status status() {
         List<Status.PeerStatus> peers = List.of();
-        long contact = state.rests() ? state.restUntil : state.leaderContact;
+        long contact = state.rests() ? state.quiescentUntil : state.leaderContact;
         long uncommitted = 0;
         int reads = 0;
         if (part instanceof Leader leader) {
-            contact = state.rests() ? state.restUntil : leader.quorumContact();
+            contact = state.rests() ? state.quiescentUntil : leader.quorumContact();
             uncommitted = leader.uncommittedBytes();
             reads = leader.waitingReads();
             peers = statusOf(leader.peers());

@@ -45,7 +45,7 @@ final class ReplicaState {
     /** Tick of the last message of the leader, {@link #NEVER} if none. */
     long leaderContact = NEVER;
     /** The tick until which the group is quiescent; see {@link Quiescence}. */
-    long restUntil = NEVER;
+    long quiescentUntil = NEVER;
     /** No vote is granted before this tick, in any term, because a leader's lease depends on it. */
     private long withheldUntil = NEVER;
     /** Highest commit index told by a leader of this term. */
@@ -119,7 +119,7 @@ final class ReplicaState {
      * because it may be the only electable node (Raft thesis, section 4.2.2). A witness may only when another candidate
      * needs entries from its log.
      */
-    boolean mayStand() {
+    boolean mayCampaign() {
         boolean wants = config.witness() ? needed : config.timing().patience() > 0;
         // A rejoining node replays old configurations, and may have been the only voter in one of them.
         boolean lacks = decidesAlone() && heardCommit > log.lastIndex();
@@ -352,7 +352,7 @@ final class ReplicaState {
 
     /** Returns whether this replica is quiescent. */
     boolean rests() {
-        return now < restUntil;
+        return now < quiescentUntil;
     }
 
     /** Whether the node of a peer is out of contact, as far as is known. */
@@ -377,7 +377,7 @@ final class ReplicaState {
     }
 
     /** Returns the number of ticks without quorum contact after which a leader steps down. */
-    int patientTicks() {
+    int stepDownTicks() {
         return config.timing().electionTicks() + spreadTicks;
     }
 

@@ -20,7 +20,7 @@ class EffectsTest {
 
     @Test
     @Tag("S10")
-    void whatClaimsAWriteLeavesWithItsReport() {
+    void aHeldMessageIsSentWhenItsWriteIsDurable() {
         write();
         effects.sendWhenDurable(reply(7), 1);
         assertEquals(1, effects.take().size());
@@ -30,7 +30,7 @@ class EffectsTest {
 
     @Test
     @Tag("L7")
-    void aHungDiskDoesNotPileUpMessagesForEverAndTheNewestLeave() {
+    void aHungDiskBoundsHeldMessagesAndKeepsTheNewest() {
         write();
         effects.take();
         for (long request = 1; request <= 100_000; request++) {

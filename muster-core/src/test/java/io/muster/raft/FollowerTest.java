@@ -37,7 +37,7 @@ class FollowerTest {
     }
 
     @Test
-    void storesNothingOfALeaderWhoseTermIsOver() {
+    void rejectsEntriesFromAStaleLeader() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1), 1, 2, 3);
         List<Effect> effects = follower.receive(append(2, new EntryId(2, 1), 3, entry(3, 2)));
         assertTrue(only(effects, Write.Append.class).isEmpty(), "nothing is stored");
@@ -79,7 +79,7 @@ class FollowerTest {
 
     /** A removed node rejoins and replays the log up to a configuration in which it was the only voter. */
     @Test
-    void whoeverIsTheOnlyVoterByAnOldConfigurationDoesNotLeadByThat() {
+    void theSoleVoterOfAnOutdatedConfigurationDoesNotElectItself() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);
         follower.receive(append(4, new EntryId(3, 2), 9));
         follower.tick(10_000);
@@ -93,7 +93,7 @@ class FollowerTest {
 
     /** A rejoining node must not elect itself after a restart either, before it has heard from a leader. */
     @Test
-    void whoeverIsDisownedDoesNotLeadAlone() {
+    void aSoleVoterWithReplacedDataDoesNotLead() {
         Probe alone = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);
         alone.step(new Input.Disowned(true));
         alone.tick(10_000);
@@ -181,7 +181,7 @@ class FollowerTest {
     }
 
     @Test
-    void learnsOfACommitWithoutAnAnswer() {
+    void doesNotReplyToACommitAnnouncement() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         follower.sync();
@@ -242,7 +242,7 @@ class FollowerTest {
     }
 
     @Test
-    void thoseWhoMissTheSameLeaderStandInTurnAndNobodyIsTheFirstInAllGroups() {
+    void followersCampaignInAnOrderThatDiffersPerGroup() {
         int first = 0;
         for (int group = 1; group <= 100; group++) {
             int one = patience(1, group);

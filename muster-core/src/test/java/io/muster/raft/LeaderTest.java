@@ -145,7 +145,7 @@ class LeaderTest {
     }
 
     @Test
-    void tellsACommitInTheNextTickAndWantsNoAnswer() {
+    void announcesACommitInTheNextTickWithoutRequestingAReply() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         List<Message.Heartbeat> told = messages(leader.tick(1), Message.Heartbeat.class);
@@ -240,7 +240,7 @@ class LeaderTest {
     }
 
     @Test
-    void asksAPeerThatComesBackWhereItLeftOff() {
+    void probesAReconnectedPeerAtItsPreviousIndex() {
         // found by the simulator: it went back to index 1 and sent the whole log
         Probe leader = new Probe(1, Probe.log(1, 0, 1, 1, 1, 1), 1, 2, 3).lead(2);
         leader.step(new Input.PeerUnreachable(3));
@@ -275,7 +275,7 @@ class LeaderTest {
 
     @Test
     @Tag("L3")
-    void asksAReturningFollowerOfAnIdleGroupWithoutEntriesHowFarItIs() {
+    void probesAReturningFollowerOfAnIdleGroupWithAnEmptyAppend() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
@@ -310,7 +310,7 @@ class LeaderTest {
     }
 
     @Test
-    void refusesWhatWouldGrowWithoutBound() {
+    void refusesRequestsBeyondItsLimits() {
         ReplicationLimits small = new ReplicationLimits(1 << 20, 8, 8 << 20, 100, 1 << 20, 1 << 20, 50, 10);
         Probe leader = new Probe(1, Restored.empty(), small, 1, 2, 3).lead(2);
         List<Effect> effects = leader.step(propose(1, 2, 3, 4));
@@ -369,7 +369,7 @@ class LeaderTest {
 
     /** Otherwise the leader would wait forever for a follower that has lost acknowledged entries. */
     @Test
-    void aVoterThatHasLostWhatItHadAcknowledgedIsNoticedAndServedFromWhereItIs() {
+    void detectsAndResendsEntriesThatAVoterLostAfterAcknowledging() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         Message.Append early = toSecond(leader.step(propose(100)));

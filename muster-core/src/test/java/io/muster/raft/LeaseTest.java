@@ -38,7 +38,7 @@ class LeaseTest {
     }
 
     @Test
-    void countsFromTheTimeAtWhichTheRoundLeft() {
+    void aLeaseStartsWhenItsRoundIsSent() {
         long sent = leader.now();
         lease(15);
         assertEquals(new Lease(sent + LEASE, 1), leader.replica.lease());
@@ -49,13 +49,13 @@ class LeaseTest {
     }
 
     @Test
-    void anAnswerThatComesTooLateMakesNone() {
+    void aLateReplyGrantsNoLease() {
         lease(LEASE);
         assertNull(leader.replica.lease());
     }
 
     @Test
-    void nobodyIsBoundUnlessSomebodyReadsByLease() {
+    void heartbeatsAreBindingOnlyAfterALeaseRead() {
         assertFalse(beat(leader.step(new Input.ReadAsked(4))).binding());
         lease(0);
         assertTrue(beat(leader.tick(10)).binding(), "for a while");
@@ -66,7 +66,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLaterRoundThatBindsNobodyProvesNothing() {
+    void aReplyToANonBindingRoundGrantsNoLease() {
         leader.step(new Input.ReadAsked(5, true));
         leader.tick(TIMING.electionTicks() / 2);
         leader.receive(leader.ack(2, 1));
@@ -78,7 +78,7 @@ class LeaseTest {
     }
 
     @Test
-    void aFollowersReadIsAnsweredWithoutARoundWhileItHolds() {
+    void aFollowerReadNeedsNoRoundDuringALease() {
         lease(0);
         Message.ReadIndex question = new Message.ReadIndex(GROUP, 3, 1, 1, 70, true);
         List<Effect> within = leader.receive(question);
@@ -101,7 +101,7 @@ class LeaseTest {
     }
 
     @Test
-    void thereIsNoneBeforeTheFirstCommitOfTheTerm() {
+    void noLeaseExistsBeforeTheFirstCommitOfTheTerm() {
         Probe fresh = new Probe(1, Restored.empty(), TIMING, 1, 2, 3).lead(2);
         fresh.step(new Input.ReadAsked(5, true));
         Message.Heartbeat round = beat(fresh.tick(10));
@@ -112,14 +112,14 @@ class LeaseTest {
     }
 
     @Test
-    void aLaterTermEndsItAtOnce() {
+    void aLaterTermEndsTheLease() {
         lease(0);
         leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0));
         assertNull(leader.replica.lease());
     }
 
     @Test
-    void aSingleVoterNeedsNobody() {
+    void aSingleVoterHasALeaseWithoutARound() {
         Probe single = new Probe(1, Restored.empty(), TIMING, 1);
         single.tick(30);
         single.sync();
@@ -128,7 +128,7 @@ class LeaseTest {
     }
 
     @Test
-    void withoutLeasesNobodyIsBound() {
+    void noHeartbeatIsBindingWhenLeasesAreDisabled() {
         Probe plain = Probe.fresh(1).lead(2);
         plain.receive(plain.ack(2, 1));
         Message.Heartbeat round = beat(plain.step(new Input.ReadAsked(5, true)));
@@ -150,7 +150,7 @@ class LeaseTest {
     }
 
     @Test
-    void aBoundVoterVotesForNobodyEvenIfItsConnectionToTheLeaderBreaks() {
+    void aBoundVoterWithholdsItsVoteAfterLosingTheLeaderConnection() {
         Probe voter = bound();
         voter.step(new Input.PeerUnreachable(2));
         for (int i = 1; i < BINDING; i++) {
@@ -182,7 +182,7 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterThatWasJustStartedMayHaveBeenBoundBefore() {
+    void aRestartedVoterInitiallyWithholdsItsVote() {
         Probe voter = new Probe(1, Probe.log(4, 0, 4), TIMING, 1, 2, 3);
         assertTrue(
                 messages(voter.receive(vote(6, false)), Message.VoteReply.class).isEmpty());
@@ -195,7 +195,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLeaderThatTellsAnotherOneToCampaignReadsByItselfNoMore() {
+    void aLeaderGivesUpItsLeaseWhenItSendsTimeoutNow() {
         lease(0);
         assertNotNull(leader.replica.lease());
         leader.sync();
@@ -228,7 +228,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoDoesNotKnowYetThatItVotesIsBoundAsWell() {
+    void aNodeUnawareOfItsPromotionAlsoWithholdsItsVote() {
         Probe joining = new Probe(
                 new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42), Restored.empty());
         joining.receive(new Message.Heartbeat(GROUP, 2, 1, 5, 1, 0, 0, true, false));
@@ -253,7 +253,7 @@ class LeaseTest {
     }
 
     @Test
-    void otherVotersEndItUntilARoundOfTheirOwn() {
+    void aVoterChangeEndsTheLeaseUntilANewRoundIsConfirmed() {
         LeaderLease lease = new LeaderLease(TIMING);
         lease.want(0);
         lease.begins(1, 0);

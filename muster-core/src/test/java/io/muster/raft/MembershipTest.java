@@ -54,7 +54,7 @@ class MembershipTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedWithTheReason() {
+    void anInvalidChangeIsRefusedWithTheReason() {
         Membership three = Membership.ofVoters(1, 2, 3);
         assertRefused("not a member", three, change(9, Standing.GONE));
         assertRefused("nothing would change", three, change(1, Standing.VOTER));
@@ -70,7 +70,7 @@ class MembershipTest {
     }
 
     @Test
-    void bytesComeBackAsTheyWereAndDamagedOnesAreRefused() {
+    void encodingRoundTripsAndRejectsDamagedBytes() {
         Membership joint = Membership.ofVoters(1, -2, 3)
                 .with(List.of(new Change(4, Standing.VOTER, text("n4 host:9993")), change(-2, Standing.LEARNER)));
         byte[] bytes = joint.encode().toArray();
@@ -85,7 +85,7 @@ class MembershipTest {
 
     /** Departing members count towards the limit until the change completes. */
     @Test
-    void aChangeThatIsTooLargeWhileItLastsIsRefused() {
+    void anOversizedJointConfigurationIsRefused() {
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 199).toArray());
         assertRefused("200 members", many, change(1, Standing.GONE), change(200, Standing.LEARNER));
         Membership fewer = Membership.ofVoters(LongStream.rangeClosed(1, 198).toArray());

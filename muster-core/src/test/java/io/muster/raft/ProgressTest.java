@@ -25,7 +25,7 @@ class ProgressTest {
 
     /** After a slow snapshot transfer, the follower catches up only slightly faster than the log grows. */
     @Test
-    void theLogIsKeptAsLongAsTheFollowerComesCloser() {
+    void theLogIsKeptWhileTheFollowerIsCatchingUp() {
         progress.offered(1_000);
         for (long taken = 2; taken <= 10; taken++) {
             assertEquals(1_000, progress.keeps(taken * 1_000), "it fetches");

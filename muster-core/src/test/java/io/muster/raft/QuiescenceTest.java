@@ -50,14 +50,14 @@ class QuiescenceTest {
                 GROUP, beat.to(), 1, beat.term(), beat.round(), beat.sent(), 1, beat.resting());
     }
 
-    private void fallSilent() {
+    private void quiesce() {
         idle(2 * ELECTION, 2, 3);
         assertEquals(List.of(), leader.tick(LONG), "nobody wants anything");
     }
 
     @Test
-    void aLeaderRestsOnceAllHaveAgreedAndWakesForAProposal() {
-        fallSilent();
+    void aLeaderQuiescesOnceAllAgreeAndWakesForAProposal() {
+        quiesce();
         assertEquals(Role.LEADER, leader.replica.status().role());
         assertTrue(leader.replica.due() > leader.now() + ELECTION);
         assertEquals(2, messages(leader.step(propose(7)), Message.Append.class).size());
@@ -67,7 +67,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void oneThatDoesNotAnswerKeepsItAwakeUnlessItsNodeIsOutOfContact() {
+    void anUnresponsiveFollowerPreventsQuiescenceUnlessItsNodeIsDown() {
         idle(2 * ELECTION, 2);
         assertFalse(messages(leader.tick(ELECTION / 2), Message.Heartbeat.class).isEmpty());
         leader.step(new Input.PeerSilent(3, true));
@@ -78,8 +78,8 @@ class QuiescenceTest {
     }
 
     @Test
-    void whoeverListensAgainAfterItHadAgreedIsSpokenTo() {
-        fallSilent();
+    void heartbeatsResumeWhenAFollowerWakes() {
+        quiesce();
         long term = leader.replica.status().term();
         leader.receive(new Message.HeartbeatReply(GROUP, 3, 1, term, 1_000, 1, 1, false));
         assertEquals(2, messages(leader.tick(1), Message.Heartbeat.class).size());
@@ -87,7 +87,7 @@ class QuiescenceTest {
 
     @Test
     void aLeaderWhoseMajorityFallsOutOfContactStepsDownWithinAnElectionTimeout() {
-        fallSilent();
+        quiesce();
         leader.step(new Input.PeerSilent(2, true));
         assertEquals(List.of(), leader.tick(1), "the other one is enough");
         leader.step(new Input.PeerSilent(3, true));
@@ -96,8 +96,8 @@ class QuiescenceTest {
     }
 
     @Test
-    void aReadThatNeedsTheQuorumAsksItAlsoInSilence() {
-        fallSilent();
+    void aReadInAQuiescentGroupStillNeedsAQuorum() {
+        quiesce();
         List<Effect> asked = leader.step(new Input.ReadAsked(5));
         assertEquals(2, messages(asked, Message.Heartbeat.class).size());
         assertTrue(Probe.only(asked, Effect.AnswerRead.class).isEmpty());
@@ -106,8 +106,8 @@ class QuiescenceTest {
     }
 
     @Test
-    void aHangingDiskIsNoticedAlsoInSilence() {
-        fallSilent();
+    void aHangingDiskIsDetectedWhileQuiescent() {
+        quiesce();
         leader.step(new Input.Applied(1), new Input.SnapshotTaken(mark(leader), 0));
         answered(leader, ELECTION + 1, 2, 3);
         assertEquals(Role.FOLLOWER, leader.replica.status().role());
@@ -133,7 +133,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aFollowerRestsOnlyWithAllThatIsCommitted() {
+    void aFollowerQuiescesOnlyWhenCaughtUp() {
         Probe follower = Probe.fresh(1);
         follower.step(new Input.PeerSilent(2, false));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 1, EntryId.ZERO, 0, List.of(Probe.entry(1, 3))));
@@ -144,7 +144,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aFollowerElectsWhenTheNodeOfItsLeaderFallsSilent() {
+    void aFollowerCampaignsWhenTheLeadersNodeStopsResponding() {
         Probe follower = restingFollower();
         follower.step(new Input.PeerSilent(3, true));
         assertEquals(List.of(), messages(follower.tick(LONG), Message.Vote.class));
@@ -154,7 +154,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aFollowerThatIsAskedForAVoteRefusesItAndHasTheLeaderSpeak() {
+    void aQuiescentFollowerRefusesAVoteAndWakesTheLeader() {
         Probe follower = restingFollower();
         List<Effect> said = follower.receive(new Message.Vote(GROUP, 3, 1, 3, true, 9, new EntryId(1, 3)));
         assertFalse(messages(said, Message.VoteReply.class).getFirst().granted());
@@ -163,15 +163,15 @@ class QuiescenceTest {
         assertEquals(2, call.to());
         assertFalse(messages(follower.tick(2 * ELECTION), Message.Vote.class).isEmpty(), "if it does not speak");
 
-        fallSilent();
+        quiesce();
         leader.receive(
                 new Message.HeartbeatReply(GROUP, 2, 1, leader.replica.status().term(), 0, 0, 0));
         assertEquals(2, messages(leader.tick(1), Message.Heartbeat.class).size());
     }
 
     @Test
-    void aLeaderThatLeadsNoMoreTellsThoseWhoRest() {
-        fallSilent();
+    void aLeaderThatStepsDownWakesItsFollowers() {
+        quiesce();
         long term = leader.replica.status().term();
         List<Effect> said = leader.receive(new Message.HeartbeatReply(GROUP, 2, 1, term + 1, 0, 0, 0));
         assertEquals(2, messages(said, Message.HeartbeatReply.class).size());
@@ -183,8 +183,8 @@ class QuiescenceTest {
 
     /** The leader was paused, another one was elected, and no message has arrived since. */
     @Test
-    void aSilentLeaderThatStoodStillLeadsNoMore() {
-        fallSilent();
+    void aQuiescentLeaderStepsDownAfterALongPause() {
+        quiesce();
         long before = leader.now();
         leader.tick(ELECTION);
         leader.step(new Input.StoodStill(before));
@@ -192,7 +192,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aLeaderThatAsksForAVoteItselfIsWaitedForNoLongerThanWithoutSilence() {
+    void aVoteRequestFromTheFormerLeaderDoesNotDelayTheElection() {
         Probe follower = restingFollower();
         Message.Vote asked = new Message.Vote(GROUP, 2, 1, 3, true, 9, new EntryId(1, 3));
         assertFalse(messages(follower.receive(asked), Message.VoteReply.class)
@@ -204,7 +204,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void silenceIsNoLease() {
+    void quiescenceGrantsNoLease() {
         ElectionTiming timing = new ElectionTiming(
                 Probe.TIMING.heartbeatTicks(), ELECTION, Probe.TIMING.jitterTicks(), 1, ELECTION / 2, ELECTION / 4);
         Probe reading = new Probe(1, Restored.empty(), timing, 1, 2, 3).lead(2);

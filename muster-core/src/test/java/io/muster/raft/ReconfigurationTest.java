@@ -127,7 +127,7 @@ class ReconfigurationTest {
 
     /** Covers invariant S24 and mutant MU39. */
     @Test
-    void aLearnerCountsForNothing() {
+    void aLearnerDoesNotCountTowardsAQuorum() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         leader.sync();
@@ -139,7 +139,7 @@ class ReconfigurationTest {
 
     /** Covers mutant MU49. */
     @Test
-    void aRemovedLeaderDoesNotCountItselfTellsTheEndAndGoes() {
+    void aRemovedLeaderCommitsWithoutCountingItselfAndStepsDown() {
         Probe leader = leader();
         ask(leader, 1, Standing.GONE);
         leader.sync();
@@ -159,7 +159,7 @@ class ReconfigurationTest {
      * section 4.2.2).
      */
     @Test
-    void whoLosesItsVoteStandsUntilItKnowsThatThisIsCommitted() {
+    void anOutgoingVoterMayCampaignUntilItsRemovalIsCommitted() {
         Probe leaving = Probe.fresh(1);
         Membership without = Membership.ofVoters(2, 3);
         List<Entry> entries = List.of(
@@ -175,7 +175,7 @@ class ReconfigurationTest {
 
     /** Covers invariant S17 and mutant MU46. */
     @Test
-    void aConfigurationThatIsCutOffGivesWayToTheOneBefore() {
+    void truncatingAConfigurationRestoresThePreviousOne() {
         Probe old = leader();
         ask(old, 4, Standing.LEARNER);
         assertEquals(4, members(old).members().size());
@@ -211,7 +211,7 @@ class ReconfigurationTest {
 
     /** Covers invariant E5. */
     @Test
-    void aTransferThatComesToNothingEndsAndWritesGoOn() {
+    void writesResumeAfterATransferTimesOut() {
         Probe leader = leader();
         leader.step(new Input.TransferAsked(9, 2));
         for (int i = 0; i < 11; i++) {
@@ -224,7 +224,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    void whoShallNeverLeadDoesNotCampaignNotEvenWhenAsked() {
+    void aNodeConfiguredNeverToLeadIgnoresATransfer() {
         ElectionTiming never = new ElectionTiming(10, 100, 50, 0);
         Replica observer = new Replica(
                 new ReplicaConfig(2, GROUP, Membership.ofVoters(1, 2, 3), never, ReplicationLimits.DEFAULT, 1),

@@ -39,7 +39,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotLetsTheLogBeginLaterButForATail() {
+    void aSnapshotCompactsTheLogExceptForTheRetainedTail() {
         Probe leader = leader();
         List<Effect> effects = leader.step(new Input.SnapshotTaken(mark(5, 1), 2));
         assertEquals(
@@ -78,7 +78,7 @@ class SnapshotTest {
 
     /** Guards against: a follower under load fetches one snapshot after another. */
     @Test
-    void theLogIsKeptForWhoeverFetchesASnapshotButNotForEver() {
+    void compactionIsDeferredForALimitedTimeDuringASnapshotFetch() {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(3, 1), 0));
         assertEquals(1, messages(beaten(leader), Message.SnapshotOffer.class).size());
@@ -93,7 +93,7 @@ class SnapshotTest {
 
     /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
-    void aFollowerWhoseAcknowledgementIsOverdueIsAskedAtTheBaseIfTheLogBeginsLaterNow() {
+    void anOverdueFollowerIsProbedAtTheBaseAfterCompaction() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 1));
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
@@ -114,7 +114,7 @@ class SnapshotTest {
 
     /** The entries directly followed the base of the log when the fetch was issued. */
     @Test
-    void entriesThatWereReadWhileTheirPlaceWasCompactedAreNotSent() {
+    void entriesCompactedDuringAFetchAreNotSent() {
         Probe leader = new Probe(1, Probe.log(1, 0, 1, 1, 1), 1, 2, 3).lead(2);
         leader.receive(leader.ack(2, 4));
         Message.AppendReply lacks = new Message.AppendReply(GROUP, 3, 1, 2, 9, false, 3, EntryId.ZERO);
@@ -147,7 +147,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFetchedSnapshotReplacesLogAndStateAndIsAcknowledgedOnceTheLogKnows() {
+    void aFetchedSnapshotReplacesLogAndStateAndIsAcknowledgedWhenDurable() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         List<Effect> installed = follower.step(new Input.SnapshotFetched(mark(9, 3)));
@@ -167,7 +167,7 @@ class SnapshotTest {
 
     /** Guards against: the next message that reports the snapshot's term is rejected as invalid. */
     @Test
-    void aFetchedSnapshotOfALaterTermProvesThatTerm() {
+    void aFetchedSnapshotOfALaterTermAdvancesTheTerm() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         List<Effect> installed = follower.step(new Input.SnapshotFetched(mark(12, 5)));
@@ -179,7 +179,7 @@ class SnapshotTest {
 
     /** Guards against: a candidate keeps campaigning after a snapshot has made it a learner. */
     @Test
-    void aCandidateThatInstallsASnapshotStartsAgainAsWhatItIsThere() {
+    void aCandidateThatInstallsASnapshotTakesItsRoleFromIt() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         follower.tick(1000);
@@ -193,7 +193,7 @@ class SnapshotTest {
 
     /** The store keeps only the newest snapshot, so an older one could not be served. */
     @Test
-    void whoeverLeadsOffersTheSnapshotThatItHasFetchedLast() {
+    void aLeaderOffersItsMostRecentlyFetchedSnapshot() {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(3, 1), 0));
         leader.step(new Input.SnapshotFetched(mark(5, 1)));
@@ -204,7 +204,7 @@ class SnapshotTest {
 
     /** The follower has installed a snapshot with entries of a later leader. */
     @Test
-    void aLeaderWhoseFollowerHoldsMoreIsNoneAnyMore() {
+    void aLeaderStepsDownIfAFollowerIsAheadOfIt() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 100));
         assertNotEquals(Role.LEADER, leader.replica.status().role());
@@ -231,7 +231,7 @@ class SnapshotTest {
 
     /** The log was compacted past the snapshot during the fetch (mutant MU50). */
     @Test
-    void aSnapshotThatWasOvertakenChangesNothing() {
+    void anOutdatedSnapshotChangesNothing() {
         Probe follower = Probe.fresh(1);
         List<Entry> entries = List.of(entry(1, 1), entry(2, 1), entry(3, 2));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 3, entries));
@@ -244,7 +244,7 @@ class SnapshotTest {
 
     /** The leader relies on the entries acknowledged after the snapshot (mutant MU51). */
     @Test
-    void entriesBehindAFetchedSnapshotStayIfTheyBelongToIt() {
+    void entriesAfterAFetchedSnapshotAreKeptIfTheLogMatches() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2, 2), 1, 2, 3);
         assertTrue(only(follower.step(new Input.SnapshotFetched(mark(3, 2))), Effect.Restore.class)
                 .isEmpty());
@@ -254,7 +254,7 @@ class SnapshotTest {
 
     /** The node crashed after the snapshot became durable and before the log recorded it. */
     @Test
-    void aRestartWithASnapshotThatTheLogHasNotHeardOfGoesOnBehindIt() {
+    void aRestartCompletesAnInterruptedSnapshotInstallation() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2).with(mark(9, 2)), 1, 2, 3);
         assertEquals(9, follower.replica.status().commit());
         assertEquals(9, follower.replica.status().last());
@@ -263,7 +263,7 @@ class SnapshotTest {
 
     /** After a crash during installation, the configurations of the divergent log must be ignored (S17). */
     @Test
-    void aRestartWithASnapshotThatContradictsTheLogHasItsMembers() {
+    void aRestartTakesTheMembersFromASnapshotThatContradictsTheLog() {
         TermRuns runs = new TermRuns();
         runs.add(1, 1);
         runs.extendTo(4);
@@ -291,7 +291,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aLogThatBeginsBehindAMissingSnapshotIsRefused() {
+    void aCompactedLogWithoutASnapshotIsRefused() {
         TermRuns runs = new TermRuns();
         runs.startAt(new EntryId(7, 1));
         Restored gap = new Restored(new HardState(1, 0, 7), runs, List.of());
@@ -300,7 +300,7 @@ class SnapshotTest {
 
     /** Entries below the base of the log are neither compared nor truncated. */
     @Test
-    void anOldAppendThatBeginsBelowTheBaseIsTakenFromTheBaseOn() {
+    void anAppendSkipsEntriesBelowTheBase() {
         Probe follower = Probe.fresh(1);
         List<Entry> first = List.of(entry(1, 1), entry(2, 1), entry(3, 2));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 3, first));

@@ -94,7 +94,7 @@ class TermRunsTest {
     }
 
     @Test
-    void whatCameBeforeTheBaseMatchesNoTermAndTheBaseDoes() {
+    void termsAreKnownFromTheBaseOnwards() {
         TermRuns runs = log(1, 1, 2, 2, 3);
         runs.startAt(new EntryId(3, 2));
         assertEquals(-1, runs.termAt(0));
@@ -105,7 +105,7 @@ class TermRunsTest {
     }
 
     @Test
-    void aLogThatDoesNotHoldTheBaseIsEmptyBehindIt() {
+    void compactingToAnEntryNotInTheLogEmptiesIt() {
         for (EntryId base : List.of(new EntryId(3, 4), new EntryId(9, 2))) {
             TermRuns runs = log(1, 1, 2, 2, 3);
             runs.startAt(base);
@@ -119,7 +119,7 @@ class TermRunsTest {
     }
 
     @Test
-    void nothingThatASnapshotCoversIsCutAndNoBaseGoesBack() {
+    void refusesToTruncateCompactedEntriesOrMoveTheBaseBack() {
         TermRuns runs = log(1, 1, 2, 2, 3);
         runs.startAt(new EntryId(3, 2));
         runs.startAt(new EntryId(3, 2));

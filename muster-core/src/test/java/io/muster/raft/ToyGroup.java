@@ -19,7 +19,7 @@ final class ToyGroup {
     private final List<Flying> network = new ArrayList<>();
     private final TreeMap<Long, Long> leaderOfTerm = new TreeMap<>();
     private final List<Entry> committed = new ArrayList<>();
-    private final Membership founders;
+    private final Membership initialMembers;
     private final ElectionTiming timing;
     private final long[] cut = new long[16];
     double loss;
@@ -37,17 +37,17 @@ final class ToyGroup {
     }
 
     /** Creates a group with additional running nodes that are not members yet. */
-    ToyGroup(int size, int strangers, long seed, ElectionTiming timing) {
-        this(size, strangers, seed, timing, 0);
+    ToyGroup(int size, int nonMembers, long seed, ElectionTiming timing) {
+        this(size, nonMembers, seed, timing, 0);
     }
 
     /** Creates a group with a witness. */
-    ToyGroup(int size, int strangers, long seed, ElectionTiming timing, long witness) {
+    ToyGroup(int size, int nonMembers, long seed, ElectionTiming timing, long witness) {
         this.timing = timing;
         this.witness = witness;
         random = new SplittableRandom(seed);
-        founders = Membership.ofVoters(LongStream.rangeClosed(1, size).toArray());
-        LongStream.rangeClosed(1, size + strangers).forEach(key -> nodes.add(new ToyNode(key)));
+        initialMembers = Membership.ofVoters(LongStream.rangeClosed(1, size).toArray());
+        LongStream.rangeClosed(1, size + nonMembers).forEach(key -> nodes.add(new ToyNode(key)));
         nodes.forEach(this::start);
     }
 
@@ -57,7 +57,7 @@ final class ToyGroup {
 
     void start(ToyNode node) {
         if (node.replica == null) {
-            Membership known = founders.member(node.key) == null ? Membership.NONE : founders;
+            Membership known = initialMembers.member(node.key) == null ? Membership.NONE : initialMembers;
             node.start(new ReplicaConfig(
                     node.key, 1, known, timing, ReplicationLimits.DEFAULT, random.nextLong(), node.key == witness));
             step(node, new Input.Tick(now));
@@ -129,7 +129,7 @@ final class ToyGroup {
                 && (old == null || old.state().size() < node.applied.size())
                 && node.replica != null;
         if (fresh) {
-            step(node, new Input.SnapshotTaken(node.save(founders), random.nextInt(6)));
+            step(node, new Input.SnapshotTaken(node.save(initialMembers), random.nextInt(6)));
         }
     }
 
@@ -266,7 +266,7 @@ final class ToyGroup {
     /** Whether all members hold and have applied everything. */
     boolean allApplied() {
         ToyNode leader = leader();
-        Membership members = leader == null ? founders : status(leader).membership();
+        Membership members = leader == null ? initialMembers : status(leader).membership();
         return nodes.stream()
                 .filter(node -> members.member(node.key) != null)
                 .allMatch(node -> node.applied.size() == committed.size());

@@ -95,8 +95,8 @@ final class ToyNode {
     }
 
     /** Makes the applied state durable. */
-    SnapshotMark save(Membership founders) {
-        Payload members = founders.encode();
+    SnapshotMark save(Membership initialMembers) {
+        Payload members = initialMembers.encode();
         for (Entry entry : applied) {
             members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
         }

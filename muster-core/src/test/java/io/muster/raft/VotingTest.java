@@ -92,7 +92,7 @@ class VotingTest {
     }
 
     @Test
-    void aRejectedPreVoteTeachesTheTerm() {
+    void aCandidateAdoptsTheTermOfAPreVoteRejection() {
         // openraft issue 1796: cohorts in different terms, the higher one cannot win
         Probe candidate = Probe.fresh(1);
         Message.Vote asked = candidate.campaign();
@@ -140,7 +140,7 @@ class VotingTest {
     }
 
     @Test
-    void aCandidateThatHearsNobodyNeverRaisesItsTerm() {
+    void anIsolatedCandidateNeverRaisesItsTerm() {
         Probe candidate = Probe.fresh(1);
         candidate.tick(60_000);
         assertEquals(0, candidate.replica.status().term());
@@ -164,7 +164,7 @@ class VotingTest {
     }
 
     @Test
-    void otherGroupsAndReceiversAreNotHeard() {
+    void ignoresMessagesForOtherGroupsAndNodes() {
         Probe voter = Probe.fresh(1);
         assertTrue(voter.receive(new Message.Vote(GROUP + 1, 2, 1, 5, false, 1, EntryId.ZERO))
                 .isEmpty());
@@ -175,7 +175,7 @@ class VotingTest {
 
     /** The node may be a voter in a newer configuration, and the election may depend on its vote. */
     @Test
-    void aNodeThatDoesNotKnowOfItsVoteGivesItAllTheSame() {
+    void aNodeUnawareOfItsPromotionStillVotes() {
         Probe learner = new Probe(9, Restored.empty(), 1, 2, 3);
         assertEquals(Role.LEARNER, learner.replica.status().role());
         Message.Vote asked = new Message.Vote(GROUP, 4, 9, 5, false, 1, EntryId.ZERO);

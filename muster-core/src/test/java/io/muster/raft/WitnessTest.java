@@ -32,7 +32,7 @@ class WitnessTest {
     }
 
     @Test
-    void itVotesAndNeverStandsByItself() {
+    void votesButDoesNotCampaignOnItsOwn() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         assertEquals(Role.WITNESS, witness.replica.status().role());
         assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty());
@@ -42,7 +42,7 @@ class WitnessTest {
     }
 
     @Test
-    void itStandsWhenSomebodyAsksWhoLacksItsEntries() {
+    void campaignsWhenACandidateLacksItsEntries() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         witness.tick(5_000);
         witness.receive(preVote(1, new EntryId(1, 1)));
@@ -50,7 +50,7 @@ class WitnessTest {
     }
 
     @Test
-    void aLeaderThatSpeaksMakesItNeedless() {
+    void doesNotCampaignOnceItHearsALeader() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         witness.tick(5_000);
         witness.receive(preVote(1, new EntryId(1, 1)));
@@ -59,7 +59,7 @@ class WitnessTest {
     }
 
     @Test
-    void itTakesNoLeadershipThatIsHandedToIt() {
+    void ignoresALeadershipTransfer() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         List<Effect> effects = witness.receive(new Message.TimeoutNow(GROUP, 1, WITNESS, 2, new EntryId(2, 2)));
         assertEquals(Role.WITNESS, witness.replica.status().role());
@@ -68,7 +68,7 @@ class WitnessTest {
     }
 
     @Test
-    void whileItLeadsItTakesNothingNewAndOffersNoSnapshot() {
+    void acceptsNoProposalsAndOffersNoSnapshotAsLeader() {
         Entry last = Probe.entry(3, 2);
         TermRuns terms = new TermRuns();
         terms.startAt(new EntryId(2, 1));
@@ -91,7 +91,7 @@ class WitnessTest {
 
     /** The classical trap: an entry is on the leader and the witness, the leader dies, and the other one lacks it. */
     @Test
-    void whatTheDeadLeaderAndTheWitnessHoldComesToTheOtherNodeWhichThenLeads() {
+    void passesTheDeadLeadersEntriesToTheSurvivorWhichThenLeads() {
         int witnessLed = 0;
         for (long seed = 0; seed < 200; seed++) {
             ToyGroup group = group(seed);
@@ -119,7 +119,7 @@ class WitnessTest {
 
     /** With compaction, all three nodes must be up at the end, because the witness cannot supply a snapshot. */
     @Test
-    void anyTwoGoOnAfterCrashesLossAndPartitions() {
+    void anyTwoNodesMakeProgressAfterCrashesLossAndPartitions() {
         int committed = 0;
         for (long seed = 0; seed < 150; seed++) {
             ToyGroup group = group(seed);

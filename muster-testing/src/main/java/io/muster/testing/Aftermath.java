@@ -35,15 +35,15 @@ import java.util.stream.IntStream;
 final class Aftermath {
     /** Shortest time under load, in microseconds. */
     private static final long CALM = 7_000_000;
-    /** Time without load, in which everything comes to rest. */
+    /** Time without load in which the cluster settles. */
     private static final long REST = 3_000_000;
     /** Longest time that each kind of progress may take. */
     private static final long PATIENCE = 60_000_000;
-    /** The same for a whole log, one entry at a time where that is all that a cluster is configured to carry. */
+    /** Timeout for replicating a whole log, which some configurations do one entry at a time. */
     private static final long CATCH_UP = 10 * PATIENCE;
 
     private static final long STEP = 50_000;
-    /** Of each caller at one node: the present attempt, and some that it has given up while the node stood still. */
+    /** Maximum open calls per caller and node: the current attempt, plus those abandoned during a pause. */
     private static final long CALLS_MAX = 4;
 
     /** More than the largest command of any caller. */
@@ -59,11 +59,7 @@ final class Aftermath {
     private final long healed;
     private List<Goal> fresh = List.of();
 
-    /**
-     * The faults have just ended.
-     *
-     * @param core the nodes that work from now on
-     */
+    /** Starts the checks when the faults end. {@code core} lists the nodes that must work from now on. */
     Aftermath(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> core) {
         this.world = world;
         this.oracles = oracles;
@@ -78,9 +74,9 @@ final class Aftermath {
     }
 
     /**
-     * Lets time pass and looks.
+     * Advances time and runs all checks.
      *
-     * @throws InvariantViolation if something does not come true
+     * @throws InvariantViolation if a liveness goal is not reached
      */
     void judge() {
         await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), CALM));
@@ -104,14 +100,14 @@ final class Aftermath {
         load.stop();
         await(new CallsEnd(load::idle), PATIENCE);
         if (!all) {
-            // one that gets no more than is written stays as far from the end as it is, until nobody writes
+            // A learner that replicates no faster than the write rate catches up only once the load stops.
             world.counts().add("votes that came back only without load", 1);
             await(votes, CATCH_UP);
         }
         Goal equal = new LogsConverge(groups);
         await(equal, CATCH_UP);
         runUntil(Math.max(healed + CALM + REST, now() + REST));
-        // still equal, since nobody wants anything any more
+        // The logs must still be equal, because the load has stopped.
         await(equal, 0);
         leaders.check(elected());
         demandRest();
@@ -136,7 +132,7 @@ final class Aftermath {
         }
     }
 
-    /** No call is answered before the leader has applied what was committed earlier; it must get on with that. */
+    /** Waits for an answer, allowing extra time while the leader makes progress on its apply backlog. */
     private void awaitBehind(Goal answered, List<NodeView> nodes, long backlog) {
         long end = now() + CATCH_UP;
         while (!answered.reached() && appliedByLeader(nodes) < backlog) {
@@ -189,7 +185,7 @@ final class Aftermath {
         return new NothingRetained(calls, calls * CALL_BYTES);
     }
 
-    /** Rises with everything that somebody wants. */
+    /** Returns a counter that increases whenever the cluster makes progress. */
     private long achieved() {
         long sum = acknowledged() + reads();
         for (List<NodeView> nodes : groups) {
@@ -212,7 +208,7 @@ final class Aftermath {
         return world.counts().of("leaders elected");
     }
 
-    /** Housekeeping goes on: a snapshot may be written in the very moment in which somebody looks. */
+    /** Checks that the nodes are idle. Retries, because a background snapshot may be in progress. */
     private void demandRest() {
         long end = now() + REST;
         while (true) {

@@ -10,7 +10,7 @@ final class Commit {
 
     private Commit() {}
 
-    /** Asks git about the working directory; what it does not know is no reason to fail. */
+    /** Describes the commit of the working directory. Does not fail if Git cannot tell. */
     static String describe() {
         try {
             Process git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=12")

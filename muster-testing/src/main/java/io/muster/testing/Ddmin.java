@@ -16,11 +16,11 @@ import java.util.function.Function;
  */
 final class Ddmin<T> {
     /**
-     * What was found.
+     * The result of a search.
      *
      * @param <T> type of the elements
      * @param part what still fails; the whole list if that did not fail again
-     * @param tries how often the failure was asked for
+     * @param tries number of test runs
      * @param end why it ended there
      */
     record Found<T>(List<T> part, int tries, End end) {}
@@ -48,7 +48,7 @@ final class Ddmin<T> {
     }
 
     /**
-     * Searches.
+     * Searches for a minimal failing sublist.
      *
      * @param <T> type of the elements, equal only to itself
      * @param all fails, as far as the caller knows
@@ -66,29 +66,29 @@ final class Ddmin<T> {
         }
         // most failures need little of what happened, and many need nothing
         fails(List.of());
-        int piece = (current.size() + 1) / 2;
-        while (piece > 0 && !spent && !current.isEmpty()) {
-            boolean smaller = sweep(piece);
-            if (piece == 1 && !smaller) {
+        int chunk = (current.size() + 1) / 2;
+        while (chunk > 0 && !spent && !current.isEmpty()) {
+            boolean smaller = sweep(chunk);
+            if (chunk == 1 && !smaller) {
                 break;
             }
-            piece = Math.min(Math.max(1, piece / 2), (current.size() + 1) / 2);
+            chunk = Math.min(Math.max(1, chunk / 2), (current.size() + 1) / 2);
         }
         return new Found<>(current, tries, spent ? End.BUDGET : End.MINIMAL);
     }
 
-    /** Leaves out one piece after the other; true if that went well at least once. */
-    private boolean sweep(int piece) {
+    /** Tries removing each chunk in turn. Returns whether any could be removed. */
+    private boolean sweep(int chunk) {
         boolean smaller = false;
         int start = 0;
         while (start < current.size() && !spent) {
             List<T> rest = new ArrayList<>(current.subList(0, start));
-            rest.addAll(current.subList(Math.min(current.size(), start + piece), current.size()));
+            rest.addAll(current.subList(Math.min(current.size(), start + chunk), current.size()));
             if (fails(rest)) {
-                // what comes next has moved to where the piece was
+                // The next chunk has moved to the current position.
                 smaller = true;
             } else {
-                start += piece;
+                start += chunk;
             }
         }
         return smaller;

@@ -34,7 +34,7 @@ final class FaultSearch {
     private int runs;
 
     /**
-     * Nothing was tried yet.
+     * Prepares a search.
      *
      * @param clusters starts a cluster like that of the test
      * @param whole the cluster on which it has failed, closed
@@ -61,19 +61,19 @@ final class FaultSearch {
                 + Arrays.stream(what.getStackTrace()).filter(test::has).toList();
     }
 
-    /** Searches, and tells what has come of it. */
+    /** Runs the search and returns its report. */
     String report() {
         Ddmin.End end =
-                Ddmin.search(numbers(whole), this::mattering, this::mayGoOn).end();
+                Ddmin.search(numbers(whole), this::mattering, this::mayContinue).end();
         Repeated least = best;
         if (least == null) {
-            return "not minimised: " + (mayGoOn() ? obstacle : "no run finished in time");
+            return "not minimised: " + (mayContinue() ? obstacle : "no run finished in time");
         }
         String verdict;
         if (least.faults.isEmpty()) {
             verdict = "no fault is needed, unless the test asserts the effect of a fault, or static fields "
                     + "or its arguments kept" + " state from the first run";
-        } else if (end == Ddmin.End.MINIMAL && mayGoOn()) {
+        } else if (end == Ddmin.End.MINIMAL && mayContinue()) {
             verdict = "none of them can be left out";
         } else {
             verdict = "the time budget ran out, so it may not be minimal";
@@ -86,13 +86,13 @@ final class FaultSearch {
         return sim.faults().stream().map(Fault::number).toList();
     }
 
-    private boolean mayGoOn() {
+    private boolean mayContinue() {
         return runs < budget.runs()
                 && deadline - System.nanoTime() > 0
                 && !Thread.currentThread().isInterrupted();
     }
 
-    /** On a thread of its own, which can be left behind: without one of its faults a test may never end. */
+    /** Reruns the test with some faults, on a thread that can be abandoned if the test never ends. */
     private Optional<List<Integer>> mattering(List<Integer> part) {
         runs++;
         FutureTask<Optional<Repeated>> run = new FutureTask<>(() -> failing(part));

@@ -45,7 +45,7 @@ public final class LongRun {
     }
 
     /**
-     * Runs. What failed stands in the table, each with the line that repeats it.
+     * Runs the seeds. The table lists each failure with the command that reproduces it.
      *
      * @param hours simulated hours, also parts of one
      * @param from first seed
@@ -77,7 +77,7 @@ public final class LongRun {
         minimise();
     }
 
-    /** The table is written before, since this takes its time. */
+    /** Minimises the failures. This is slow, so the table is written first. */
     private void minimise() {
         failures.forEach((seed, failure) -> {
             if (failure instanceof SimFailure whole

@@ -26,7 +26,7 @@ public final class Minimiser {
     }
 
     /**
-     * What was found.
+     * The result of a minimisation.
      *
      * @param replay the small run
      * @param faults all faults of the small run
@@ -65,7 +65,7 @@ public final class Minimiser {
         return whole.failed().isEmpty() ? Optional.empty() : Optional.of(new Minimiser(whole, budget).search());
     }
 
-    /** How a seed fails, made small for a report, or what is to be said if it does not fail again. */
+    /** Returns the minimised failure of a seed, or an error saying that it did not reproduce. */
     static AssertionError smallest(long seed, SimFailure whole) {
         return minimise(Replay.whole(seed), Budget.DEFAULT)
                 .<AssertionError>map(Minimised::failure)
@@ -75,7 +75,7 @@ public final class Minimiser {
     }
 
     private Minimised search() {
-        if (!mayGoOn()) {
+        if (!mayContinue()) {
             return found(SPENT);
         }
         if (!fails(exactly()) || best.micros() != whole.micros()) {
@@ -85,7 +85,7 @@ public final class Minimiser {
             kinds();
         }
         fewerCallers();
-        Ddmin.Found<Integer> ddmin = Ddmin.search(numbers(best.faults()), this::mattering, this::mayGoOn);
+        Ddmin.Found<Integer> ddmin = Ddmin.search(numbers(best.faults()), this::mattering, this::mayContinue);
         fewerCallers();
         earlierEnd();
         return found(
@@ -105,13 +105,13 @@ public final class Minimiser {
         return best.replay().only(numbers(best.faults()));
     }
 
-    private boolean mayGoOn() {
+    private boolean mayContinue() {
         return runs < budget.runs && System.nanoTime() - started < budget.time.toNanos();
     }
 
     /** Whether a part breaks the same invariant; if so it is the best from now on. */
     private boolean fails(Replay part) {
-        if (!mayGoOn()) {
+        if (!mayContinue()) {
             return false;
         }
         runs++;
@@ -146,7 +146,7 @@ public final class Minimiser {
         }
     }
 
-    /** What fails only after the faults does not need all of their time. */
+    /** Shortens the fault phase if the failure occurs only after it. */
     private void earlierEnd() {
         long end = 1_000 * best.replay().faultMillis();
         if (best.micros() < end) {
@@ -167,7 +167,7 @@ public final class Minimiser {
 
     private Minimised found(String end) {
         Replay replay = exactly();
-        // what is printed is what its line gives
+        // Run it again, so that the report matches the printed command.
         SwarmRun again = SwarmRun.attempt(replay);
         boolean same = again.failed().equals(whole.failed()) && again.micros() == best.micros();
         String summary = String.format(

@@ -26,7 +26,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
     private static final String NONE = "none";
     private static final long LONGEST_MILLIS = Swarm.LONGEST_MICROS / 1_000;
 
-    /** Checks and copies. */
+    /** Validates the values and copies the fault numbers. */
     public Replay {
         faults = faults == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(faults));
         if (clients < 1) {
@@ -37,22 +37,15 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         }
     }
 
-    /**
-     * All of a seed.
-     *
-     * @param seed any number
-     * @return nothing is left out
-     */
+    /** Returns the complete run of a seed. */
     public static Replay whole(long seed) {
         return new Replay(seed, null, Integer.MAX_VALUE, LONGEST_MILLIS);
     }
 
     /**
-     * The part of a seed that the system properties ask for.
+     * Returns the run that the system properties select, by default the complete one.
      *
-     * @param seed any number
-     * @return all of it if they say nothing
-     * @throws IllegalArgumentException if they make no sense
+     * @throws IllegalArgumentException if a property is invalid
      */
     public static Replay asked(long seed) {
         String numbers = System.getProperty(FAULTS);
@@ -77,41 +70,22 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return parsed;
     }
 
-    /**
-     * Whether nothing is left out.
-     *
-     * @return true for {@link #whole}
-     */
+    /** Returns whether this is the complete run of the seed. */
     public boolean isWhole() {
         return equals(whole(seed));
     }
 
-    /**
-     * The same with some of the faults only.
-     *
-     * @param numbers which
-     * @return the part
-     */
+    /** Returns a copy that injects only the given faults. */
     public Replay only(Collection<Integer> numbers) {
         return new Replay(seed, new TreeSet<>(numbers), clients, faultMillis);
     }
 
-    /**
-     * The same with fewer callers.
-     *
-     * @param most how many
-     * @return the part
-     */
+    /** Returns a copy with at most the given number of callers. */
     public Replay withClients(int most) {
         return new Replay(seed, faults, most, faultMillis);
     }
 
-    /**
-     * The same with an earlier end of the faults.
-     *
-     * @param millis simulated time
-     * @return the part
-     */
+    /** Returns a copy whose faults end at the given simulated time. */
     public Replay until(long millis) {
         return new Replay(seed, faults, clients, millis);
     }
@@ -120,11 +94,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return faults == null ? Schedule.whole() : Schedule.only(faults);
     }
 
-    /**
-     * What to set to get this run.
-     *
-     * @return system properties, for a command line
-     */
+    /** Returns the command-line properties that select this run. */
     public String properties() {
         StringBuilder text = new StringBuilder("-D" + SEED + "=" + seed);
         if (faults != null) {

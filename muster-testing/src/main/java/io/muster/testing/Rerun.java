@@ -21,12 +21,12 @@ final class Rerun {
         this.context = context;
     }
 
-    /** A method before the test, or the test itself. */
+    /** Records a setup method or the test method. */
     void step(ReflectiveInvocationContext<Method> call) {
         steps.add(call);
     }
 
-    /** A method after the test, which is called whatever came of it. */
+    /** Records a cleanup method, which runs even if the test fails. */
     void cleanup(ReflectiveInvocationContext<Method> call) {
         cleanups.add(call);
     }
@@ -62,7 +62,7 @@ final class Rerun {
         }
     }
 
-    /** Whether a place lies in a class that has a method of this test. */
+    /** Returns whether a stack frame belongs to a class of this test. */
     boolean has(StackTraceElement frame) {
         return Stream.concat(steps.stream(), cleanups.stream())
                 .anyMatch(call ->

@@ -58,7 +58,7 @@ public final class Sim implements AutoCloseable {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
-    // without JUnit nobody else makes the last comparison; after a broken invariant it would say the same again
+    // Whether close() runs the final comparison: needed without JUnit, unless an invariant has already failed.
     private boolean finishesAtClose;
 
     private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
@@ -98,7 +98,7 @@ public final class Sim implements AutoCloseable {
         return sim;
     }
 
-    /** The same with the line that runs the test again. */
+    /** Starts a cluster. {@code command} supplies the command line that reruns the test. */
     static Sim open(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
         Sim sim = new Sim(replay, nodes, beans, config, command);
         try {
@@ -192,7 +192,7 @@ public final class Sim implements AutoCloseable {
      */
     public void restart(String node) {
         Machine machine = machine(node);
-        // taken in any case: the faults after it keep their numbers when the crash before it is left out
+        // Always take a number, so that omitting the preceding crash does not renumber later faults.
         int number = schedule.next();
         if (!machine.node().running() || schedule.admits(world, number, "restart " + node)) {
             boot(machine);
@@ -407,7 +407,7 @@ public final class Sim implements AutoCloseable {
         check();
     }
 
-    /** Whatever waits beyond a virtual time fails. */
+    /** Sets the virtual time after which any wait fails. */
     void endAt(Duration time) {
         world.scheduler().endAt(micros(time));
     }
@@ -457,7 +457,7 @@ public final class Sim implements AutoCloseable {
         return new SimFailure(report(String.valueOf(found.getMessage())), found);
     }
 
-    /** What, when, how to see it again, and what happened last. */
+    /** Builds a failure report with the time, the command to reproduce it and the last events. */
     String report(String what) {
         return what + "\nseed " + world.seed() + " after " + now().toMillis() + " ms of virtual time; repeat it with\n"
                 + command.get() + " " + replay.properties() + "\n" + schedule + "\n"

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     private static final long STEP_MILLIS = 5;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 120);
-    /** A key that scripts do not look at. */
+    /** The key of each caller's first write, which scenarios do not use. */
     private static final int FIRST_KEY = 1_000_000;
 
     private final ClientOracle oracle = new ClientOracle();
@@ -48,43 +48,24 @@ public final class SimCluster {
         recorder = new Recorder(world.scheduler()::now);
     }
 
-    /**
-     * Starts a cluster on a fair network.
-     *
-     * @param seed of everything random
-     * @param options what it is made of
-     * @return the cluster, its nodes just starting
-     */
+    /** Starts a cluster on a fault-free network, without waiting for its nodes. */
     public static SimCluster start(long seed, SimOptions options) {
         SimCluster cluster = new SimCluster(seed, options);
         cluster.world.nodes().forEach(SimNode::start);
         return cluster;
     }
 
-    /**
-     * Everything that a script may want to break.
-     *
-     * @return the world
-     */
+    /** Returns the simulation, for injecting faults. */
     public SimWorld world() {
         return world;
     }
 
-    /**
-     * A node.
-     *
-     * @param number from 1
-     * @return the node
-     */
+    /** Returns a node by its number, starting at 1. */
     public SimNode node(int number) {
         return world.node(number - 1);
     }
 
-    /**
-     * A new caller, once there is a leader that all follow and the node of the leader has made its first write.
-     *
-     * @return the caller
-     */
+    /** Waits for a leader and returns a new caller that has completed one write through it. */
     public Caller caller() {
         Caller caller = new Caller(oracle, recorder, ++callers);
         Caller.Write first = caller.write(leader(), FIRST_KEY);
@@ -104,11 +85,7 @@ public final class SimCluster {
         return caller;
     }
 
-    /**
-     * Lets time pass.
-     *
-     * @param millis how much
-     */
+    /** Advances virtual time. */
     public void run(long millis) {
         long end = world.scheduler().now() + millis * 1_000;
         try {
@@ -125,13 +102,7 @@ public final class SimCluster {
                 + world.trace().columns(EVENTS_SHOWN);
     }
 
-    /**
-     * Lets time pass until something holds.
-     *
-     * @param what for the message
-     * @param millis longest time
-     * @param reached what must hold
-     */
+    /** Advances time until a condition holds, or fails after {@code millis} with {@code what} in the message. */
     public void await(String what, long millis, BooleanSupplier reached) {
         long end = world.scheduler().now() + millis * 1_000;
         while (!reached.getAsBoolean()) {
@@ -168,25 +139,14 @@ public final class SimCluster {
         return null;
     }
 
-    /**
-     * The first node that is none of some.
-     *
-     * @param not which not
-     * @return another one
-     */
+    /** Returns the first node that is not among the given ones. */
     public SimNode otherThan(SimNode... not) {
         List<SimNode> rest = new ArrayList<>(world.nodes());
         rest.removeAll(List.of(not));
         return rest.getFirst();
     }
 
-    /**
-     * Waits until some other node leads.
-     *
-     * @param old who does not count
-     * @param millis longest time
-     * @return who leads now, whatever others believe
-     */
+    /** Waits at most {@code millis} until a node other than {@code old} considers itself leader, and returns it. */
     public SimNode leaderOtherThan(SimNode old, long millis) {
         await("a leader other than " + old.name(), millis, () -> world.nodes().stream()
                 .anyMatch(node -> node != old && node.leads()));
@@ -212,11 +172,7 @@ public final class SimCluster {
         await("an acknowledgement at " + node.name(), 1_000, write::acknowledged);
     }
 
-    /**
-     * Waits until a node leads, whatever others believe.
-     *
-     * @param node who
-     */
+    /** Waits until the node considers itself leader. */
     public void awaitLeading(SimNode node) {
         await(node.name() + " to lead", 20_000, node::leads);
     }
@@ -250,32 +206,18 @@ public final class SimCluster {
         return running == null ? 0 : running.status(MusterNode.DEFAULT_GROUP).digest();
     }
 
-    /**
-     * The value of a key at one node, not linearizable.
-     *
-     * @param node who
-     * @param key what
-     * @return 0 if absent there
-     */
+    /** Returns the local, possibly stale value of a key on a node, or 0 if it is absent. */
     public long valueAt(SimNode node, int key) {
         SimState state = node.state(0);
         return state == null ? 0 : state.value(key);
     }
 
-    /**
-     * Takes the power from nodes: everything not forced is lost.
-     *
-     * @param nodes which
-     */
+    /** Cuts the power of the nodes, losing all writes that were not fsynced. */
     public void powerLoss(List<SimNode> nodes) {
         nodes.forEach(node -> node.crash(SimDisk.Loss.ALL));
     }
 
-    /**
-     * Cuts a node off in both directions, silently.
-     *
-     * @param node who
-     */
+    /** Silently drops all traffic to and from a node. */
     public void isolate(SimNode node) {
         for (SimNode other : world.nodes()) {
             world.network().cut(node.index(), other.index());
@@ -283,11 +225,7 @@ public final class SimCluster {
         }
     }
 
-    /**
-     * Drops the messages that a script names, until filters are cleared.
-     *
-     * @param dropped tells which
-     */
+    /** Drops matching messages until the filters are cleared. */
     public void drop(Predicate<Message> dropped) {
         world.network()
                 .filter((from, to, frame) -> !Frames.isMessage(frame)
@@ -332,7 +270,7 @@ public final class SimCluster {
                 .orElse(0);
     }
 
-    /** Checks that one order of all that the callers wrote and read explains what they were told, key by key (O10). */
+    /** Checks that the callers' history of each key is linearizable (O10). */
     public void checkLinearizable() {
         try {
             new OneOrder().judge(recorder.history());
@@ -350,11 +288,7 @@ public final class SimCluster {
         return recorder;
     }
 
-    /**
-     * What the callers saw.
-     *
-     * @return the oracle
-     */
+    /** Returns the oracle that checks the callers' results. */
     public ClientOracle oracle() {
         return oracle;
     }

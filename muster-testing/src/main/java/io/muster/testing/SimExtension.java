@@ -52,7 +52,7 @@ final class SimExtension
         return Sim.open(replay, wanted.nodes(), beans, config(wanted.config()), () -> again);
     }
 
-    /** On the class, one that it extends, or one around it. */
+    /** Finds the annotation on the class, a superclass or an enclosing class. */
     private static MusterTest annotation(Class<?> test) {
         for (Class<?> at = test; at != null; at = at.getEnclosingClass()) {
             MusterTest found = at.getAnnotation(MusterTest.class);
@@ -63,7 +63,7 @@ final class SimExtension
         throw new IllegalStateException(test.getName() + " has no @MusterTest");
     }
 
-    /** Each repetition of a test has a seed of its own, unless one is to be seen again. */
+    /** Returns a different seed for each repetition, unless a system property fixes it. */
     private static long seed(MusterTest wanted, ExtensionContext context) {
         Long again = Long.getLong("muster.sim.seed");
         if (again != null) {
@@ -187,7 +187,7 @@ final class SimExtension
         boolean wanted =
                 sim.replay().isWhole() && Minimiser.Budget.DEFAULT.time().isPositive();
         boolean skipped = failure instanceof TestAbortedException;
-        // once for each method: a hundred repetitions that fail alike must not take a hundred budgets
+        // Minimise once per method, so that a hundred failing repetitions do not each use the time budget.
         if (wanted && !skipped && !sim.faults().isEmpty() && searched.get(test) == null) {
             searched.put(test, true);
             String found = new FaultSearch(rerun(context), part -> open(part, context), sim, failure).report();

@@ -9,7 +9,7 @@ import io.muster.raft.InvariantViolation;
 public final class SimFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    /** What went wrong. */
+    /** The id of the violated invariant, or the class of the exception. */
     private final String id;
 
     SimFailure(String report, Throwable cause) {

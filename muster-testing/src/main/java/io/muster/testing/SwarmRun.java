@@ -40,7 +40,7 @@ public final class SwarmRun {
     private static final long TENANTS_SALT = 0x7e4a_2715_0d1eL;
 
     /**
-     * What a run gave.
+     * The result of a run.
      *
      * @param seed its seed
      * @param hash hash over all events
@@ -76,10 +76,10 @@ public final class SwarmRun {
         world = new SimWorld(replay.seed(), options, KeyValue.tellingTo(oracles));
         together = start(world.random());
         SplittableRandom members = world.random();
-        // not both: a group that has got smaller could lose its last majority with a disk
+        // Membership changes exclude disk damage: a shrunken group could lose its majority with one disk.
         boolean changes = options.nodes() > 2 && members.nextInt(100) < CHURN_PERCENT;
         churn = changes ? new Churn(world, schedule, members) : null;
-        // drawn apart from everything else, so that the seeds without them are what they were
+        // A separate random source keeps the seeds without dynamic groups unchanged.
         SplittableRandom apart = new SplittableRandom(Long.rotateLeft(replay.seed(), 32) ^ TENANTS_SALT);
         boolean comeAndGo = churn == null && apart.nextInt(TENANTS_ONE_IN) == 0;
         tenants = comeAndGo ? new Tenants(world, schedule, apart) : null;
@@ -132,12 +132,7 @@ public final class SwarmRun {
         return reached;
     }
 
-    /**
-     * Runs a part of a seed, whatever comes of it.
-     *
-     * @param replay which part
-     * @return the run that is over
-     */
+    /** Runs a replay and returns the finished run, even if it failed. */
     static SwarmRun attempt(Replay replay) {
         SwarmRun run = new SwarmRun(replay);
         run.guarded();
@@ -184,57 +179,32 @@ public final class SwarmRun {
         }
     }
 
-    /**
-     * What went wrong.
-     *
-     * @return id of the invariant, or the class of what was thrown; empty if nothing went wrong
-     */
+    /** Returns the violated invariant's id or the exception's class; empty if the run passed. */
     String failed() {
         Throwable what = broken;
         return what == null ? "" : SimFailure.idOf(what);
     }
 
-    /**
-     * Which part of the seed this was.
-     *
-     * @return what to run to see it again
-     */
     Replay replay() {
         return replay;
     }
 
-    /**
-     * When it was over.
-     *
-     * @return simulated time in microseconds
-     */
+    /** Returns the simulated duration of the run. */
     long micros() {
         return world.scheduler().now();
     }
 
-    /**
-     * The faults up to then.
-     *
-     * @return in order of time
-     */
+    /** Returns the injected faults in chronological order. */
     List<Fault> faults() {
         return schedule.fired();
     }
 
-    /**
-     * How many called.
-     *
-     * @return at least one
-     */
+    /** Returns the number of callers. */
     int clients() {
         return load.clients();
     }
 
-    /**
-     * What was thrown.
-     *
-     * @return what broke the run
-     */
+    /** Returns the exception that failed the run. */
     Throwable broken() {
         return Objects.requireNonNull(broken, "the run did not fail");
     }
@@ -264,11 +234,7 @@ public final class SwarmRun {
                 + facts().lines().findFirst().orElse("");
     }
 
-    /**
-     * What was drawn, and what has happened.
-     *
-     * @return many lines, the last of them in columns
-     */
+    /** Returns the parameters and events of the run for a failure report. */
     String details() {
         return String.join(
                 "\n",
@@ -279,11 +245,7 @@ public final class SwarmRun {
                 story());
     }
 
-    /**
-     * What has happened.
-     *
-     * @return facts that need more than a line, faults, nodes, and the last events in columns
-     */
+    /** Returns the failure details, faults, node states and last events. */
     String story() {
         List<String> lines = new ArrayList<>(facts().lines().skip(1).toList());
         lines.add(schedule.toString());
@@ -304,14 +266,14 @@ public final class SwarmRun {
         } else {
             world.scheduler().runUntil(end);
         }
-        // a witness helps only those who were not away for too long
+        // A witness has no snapshot, so it cannot catch up a node that was down for long.
         boolean witness = world.options().witness() > 0;
         world.counts().add("witness: seeds", witness ? 1 : 0);
-        // a deleted group takes nobody in again who has lost his data, so its last majority may need anybody
+        // A deleted group readmits no wiped node, so its majority may need every other node.
         boolean orphans = tenants != null && world.counts().of("disk: directories wiped") > 0;
         List<SimNode> core = swarm.heal(churn != null || witness || orphans);
         if (churn != null) {
-            churn.settle(core, load::hush);
+            churn.settle(core, load::suspend);
             core = witness ? core : swarm.leaveSome();
         }
         if (tenants != null) {

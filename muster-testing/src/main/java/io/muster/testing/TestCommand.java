@@ -13,17 +13,13 @@ public final class TestCommand {
 
     private TestCommand() {}
 
-    /** The same for a test that JUnit has named. */
+    /** Returns the command that runs the given test method. */
     static String of(Class<?> type, Method test) {
         String name = type.getName();
         return RUN + " '-Dtest=" + name.substring(name.lastIndexOf('.') + 1) + "#" + test.getName() + "'";
     }
 
-    /**
-     * One line for a shell in the root of the project.
-     *
-     * @return the command; only what Maven needs for a test that calls nobody knows whom
-     */
+    /** Returns the command that reruns the calling test from the project root, or all tests if none is on the stack. */
     public static String ofCaller() {
         String test = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.filter(frame -> isTest(frame.getClassName()))
@@ -31,12 +27,12 @@ public final class TestCommand {
                         .reduce((inner, outer) -> outer)
                         .map(TestCommand::selected)
                         .orElse(""));
-        // what needs the packaged application
+        // Integration tests need the packaged application.
         boolean packaged = test.matches(".*IT#.*");
         return packaged ? VERIFY + test.replace("-Dtest=", "-Dit.test=") + switches() : RUN + test;
     }
 
-    /** Without them a long run of processes would be skipped, and the build green. */
+    /** Returns the properties without which a long process test would be skipped. */
     private static String switches() {
         return Stream.of("muster.blackbox.seconds", "muster.writes")
                 .filter(name -> System.getProperty(name) != null)

@@ -18,7 +18,7 @@ final class Totals {
         counts.addAll(result.counts());
     }
 
-    /** How often what has happened. To be read when nobody adds any more. */
+    /** Returns the event counts. Call only after all runs have finished. */
     Counts counts() {
         return counts;
     }

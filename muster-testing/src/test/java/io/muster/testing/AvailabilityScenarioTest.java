@@ -9,7 +9,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import org.junit.jupiter.api.Test;
 
-/** For how long nobody can write while something happens to the leader, in simulated time. */
+/** Measures how long writes are unavailable during leader faults, in simulated time. */
 class AvailabilityScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final long LOOK_MICROS = 500;

@@ -41,7 +41,7 @@ class ClockScenarioTest {
     }
 
     @Test
-    void aLeaderThatIsAYearAheadStampsTheBound() {
+    void logTimeIsBoundedWhenTheLeadersClockIsAYearAhead() {
         SimCluster cluster = start();
         SimNode leader = cluster.leader();
         leader.clock().wall(365 * DAY);

@@ -55,7 +55,7 @@ class CreatedGroupsScenarioTest {
         return running(node).group(ANN);
     }
 
-    /** Wherever the power fails: it was created, or the same call creates it. */
+    /** After a power loss at any point, the group either exists or is created by repeating the call. */
     @Test
     void aPowerLossInTheMiddleOfACreationLeavesNoHalfGroup() {
         for (int seed = 0; seed < Depth.of(2, 12); seed++) {
@@ -92,9 +92,9 @@ class CreatedGroupsScenarioTest {
         }
     }
 
-    /** It knows the old group, and the others have another one of its name. */
+    /** The partitioned node knows the old group, while the others have recreated it under the same name. */
     @Test
-    void aNodeThatWasCutOffMeanwhileTakesNothingForTheOldGroup() {
+    void aPartitionedNodeDoesNotConfuseARecreatedGroupWithTheOldOne() {
         SimCluster cluster = start(201, 3);
         Group group = create(cluster.node(1));
         assertEquals(List.of(1L), write(group, 1));
@@ -118,7 +118,7 @@ class CreatedGroupsScenarioTest {
         assertEquals(List.of(2L, 4L), write(on(cluster, apart), 4));
     }
 
-    /** Whoever might still decide something in it has to be heard first. */
+    /** Any majority that could still commit in the group must learn of the deletion first. */
     @Test
     void aDeletionWaitsForAMajority() {
         SimCluster cluster = start(202, 3);

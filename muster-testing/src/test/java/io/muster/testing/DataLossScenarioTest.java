@@ -14,7 +14,7 @@ import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What holds already of nodes that come back with less than they had, although nobody recognises them yet. */
+/** Tests nodes that restart with wiped or rolled-back data. */
 class DataLossScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
@@ -33,7 +33,7 @@ class DataLossScenarioTest {
     }
 
     @Test
-    void aWipedNodeIsTakenInAgainAndNothingIsLost() {
+    void aWipedNodeIsReadmittedWithoutDataLoss() {
         SimCluster cluster = SimCluster.start(73, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -47,7 +47,7 @@ class DataLossScenarioTest {
 
     /** Guards against: the leader alternates between the node's old and new directory ids. */
     @Test
-    void aConnectionOfItsFormerLifeDoesNotUndoThatANodeWasTakenInAgain() {
+    void aConnectionOfAnEarlierIncarnationDoesNotUndoReadmission() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
@@ -66,9 +66,9 @@ class DataLossScenarioTest {
         cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));
     }
 
-    /** Seed 6313014: the same by a later leader, who had never met its new life. */
+    /** Guards against: a later leader that never met the new incarnation records the old directory id. */
     @Test
-    void aLaterLeaderDoesNotNameANodeByTheDataOfItsFormerLife() {
+    void aLaterLeaderDoesNotRecordAnOutdatedDirectoryId() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
@@ -90,7 +90,7 @@ class DataLossScenarioTest {
     }
 
     @Test
-    void aNodeThatIsRolledBackIsTakenInAgainAndNothingIsLost() {
+    void aRolledBackNodeIsReadmittedWithoutDataLoss() {
         SimCluster cluster = SimCluster.start(74, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -113,9 +113,9 @@ class DataLossScenarioTest {
         return !voters.joint() && voters.contains(node.key()) && leader.status().membershipIndex() > 1;
     }
 
-    /** B72: what two of three have acknowledged is not forgotten when one of these is gone and the other is wiped. */
+    /** A write stored on two of three nodes survives when one of them is down and the other is wiped. */
     @Test
-    void aWipedNodeElectsNobodyWhoLacksWhatItHadAcknowledged() {
+    void aWipedNodeElectsNoCandidateThatLacksAcknowledgedEntries() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

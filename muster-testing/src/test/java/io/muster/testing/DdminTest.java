@@ -35,7 +35,7 @@ class DdminTest {
     }
 
     @Test
-    void findsThatNothingMattersAtOnce() {
+    void findsAnEmptyFailingSubsetImmediately() {
         assertEquals(new Ddmin.Found<>(List.of(), 2, Ddmin.End.MINIMAL), search(HUNDRED, part -> true));
     }
 
@@ -55,14 +55,14 @@ class DdminTest {
     }
 
     @Test
-    void whatItEndsWithIsMinimalForAnyReason() {
+    void theResultIsMinimalForAnyPredicate() {
         for (int seed = 0; seed < 500; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Set<Integer> needed = new TreeSet<>();
             for (int i = random.nextInt(6); i > 0; i--) {
                 needed.add(1 + random.nextInt(100));
             }
-            // what is needed alone, and what hides the failure unless its partner is there as well
+            // One element hides the failure unless its partner is present too.
             int hiding = 1 + random.nextInt(100);
             int partner = 1 + random.nextInt(100);
             Predicate<List<Integer>> fails =
@@ -83,7 +83,7 @@ class DdminTest {
     }
 
     @Test
-    void takesOverThatLessHasMatteredThanWasAskedFor() {
+    void adoptsASmallerSubsetReportedByTheTest() {
         List<List<Integer>> asked = new ArrayList<>();
         Ddmin.Found<Integer> found = Ddmin.search(
                 HUNDRED,
@@ -119,12 +119,12 @@ class DdminTest {
     }
 
     @Test
-    void saysSoIfTheWholeDoesNotFailAnotherTime() {
+    void reportsAFailureThatDoesNotReproduce() {
         assertEquals(new Ddmin.Found<>(HUNDRED, 1, Ddmin.End.NOT_REPEATED), search(HUNDRED, part -> false));
     }
 
     @Test
-    void aFailureThatComesAndGoesEndsTheSearchWithSomethingThatHasFailed() {
+    void aFlakyFailureStillYieldsASubsetThatFailed() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<List<Integer>> failed = new ArrayList<>();

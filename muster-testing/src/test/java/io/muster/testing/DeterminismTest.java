@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One seed, one trace: whoever repeats a failing seed sees the same failure. */
+/** Checks that a seed always produces the same trace. */
 class DeterminismTest {
     private static final long FROM = 7_000;
     private static final int SEEDS = Depth.of(2, 50);
@@ -37,7 +37,7 @@ class DeterminismTest {
         assertEquals(SEEDS, new HashSet<>(here.values()).size(), "each seed has a trace of its own");
     }
 
-    /** Another collector, other identity hashes, other threads, another place: nothing may depend on any of it. */
+    /** Starts a JVM with a different collector, identity hashes, threads and environment. */
     private static Process otherJvm() throws IOException {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         return new ProcessBuilder(

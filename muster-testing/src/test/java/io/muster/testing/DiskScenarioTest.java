@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What real nodes make of each fault of their disks: they halt, or they lose nothing; they never lie. */
+/** Checks that each disk fault either halts a node or loses nothing. */
 class DiskScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final int BATCHES_FROM = 4_096;
@@ -46,7 +46,7 @@ class DiskScenarioTest {
         assertTrue(trouble.matches("(?s).*(log/[0-9a-f]{16}\\.seg|node\\.id) at offset \\d+.*"), trouble);
     }
 
-    /** Starts it some times, and each time it must refuse in the same words. */
+    /** Asserts that repeated starts fail with the same message. */
     private static void demandRefusal(SimCluster cluster, SimNode node) {
         TreeSet<String> told = new TreeSet<>();
         long refused = cluster.world().counts().of("starts refused: MUSTER-0203")
@@ -78,7 +78,7 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.ForceFailure.class)
-    void aFollowerAcknowledgesNothingAfterAFailedForce(DiskFaults.ForceFailure kind) {
+    void aFollowerAcknowledgesNothingAfterAFailedFsync(DiskFaults.ForceFailure kind) {
         SimCluster cluster = SimCluster.start(60, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -102,7 +102,7 @@ class DiskScenarioTest {
         assertEquals(List.of(), claims);
         demandNamed(follower);
         assertTrue(follower.trouble().contains("fsync failed"), follower.trouble());
-        // pages that were only marked as clean go with the power
+        // Pages that were only marked clean are lost with the power.
         follower.crash(SimDisk.Loss.ALL);
         cluster.world().network().clearFilters();
         follower.start();
@@ -113,7 +113,7 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.ForceFailure.class)
-    void aLeaderGivesUpAfterAFailedForceAndItsWriteIsNotLost(DiskFaults.ForceFailure kind) {
+    void aLeaderStopsAfterAFailedFsyncAndItsWriteIsNotLost(DiskFaults.ForceFailure kind) {
         SimCluster cluster = SimCluster.start(61, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -123,7 +123,7 @@ class DiskScenarioTest {
         cluster.leaderOtherThan(old, 5_000);
         awaitEnd(cluster, old);
         demandNamed(old);
-        // only the process is started again: the cache shows what it shows
+        // Only the process restarts, so the page cache survives.
         old.start();
         cluster.run(3_000);
         cluster.insist(write, old);
@@ -132,7 +132,7 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.WriteFailure.class)
-    void aWriteThatBreaksOffEndsTheNodeAndTheNextStartFindsAllBeforeIt(DiskFaults.WriteFailure why) {
+    void aPartialWriteStopsTheNodeAndEarlierWritesAreRecovered(DiskFaults.WriteFailure why) {
         SimCluster cluster = SimCluster.start(62, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -150,7 +150,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aNodeOnAFullDiskRefusesToStartAndStartsOnceThereIsRoom() {
+    void aNodeOnAFullDiskStartsOnlyOnceSpaceIsFree() {
         SimCluster cluster = SimCluster.start(63, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -172,7 +172,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aNodeWithAFlippedBitInWhatWasAcknowledgedNeverStartsAgainAndTheOthersGoOn() {
+    void aNodeWithACorruptAcknowledgedEntryStaysDownAndTheOthersContinue() {
         SimCluster cluster = SimCluster.start(64, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -191,7 +191,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aLeaderThatCannotReadBackWhatAFollowerLacksHaltsAndFeedsItNothing() {
+    void aLeaderThatCannotReadEntriesForAFollowerHaltsWithoutSendingThem() {
         ReplicationLimits smallCache =
                 new ReplicationLimits(4 << 10, 4, 64 << 10, 16 << 10, 16 << 10, 16 << 10, 8 << 10, 100);
         SimCluster cluster = SimCluster.start(65, THREE.withLimits(smallCache));
@@ -217,7 +217,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aNodeWhoseWriteWentAstrayIsFoundOutOnceItHasWrittenMore() {
+    void aMisdirectedWriteIsDetectedAfterLaterWrites() {
         SimCluster cluster = SimCluster.start(66, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -239,7 +239,7 @@ class DiskScenarioTest {
         cluster.converge();
     }
 
-    /** What is known not to hold yet, and that the checks notice it: damage to the last batch passes for a torn one. */
+    /** A known limit, which the checkers must detect: damage to the last batch looks like a torn write. */
     @Test
     void theChecksNoticeANodeThatComesBackWithLessThanItHadAcknowledged() {
         SimCluster cluster = SimCluster.start(67, THREE);
@@ -265,7 +265,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aReadThatFailsOnceCostsAStartAndNothingElse() {
+    void aTransientReadErrorFailsOnlyOneStart() {
         SimCluster cluster = SimCluster.start(68, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -303,7 +303,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void oneCopyOfTheIdentityIsEnoughAndWithoutAnyNobodyVotes() {
+    void aNodeNeedsOneIntactCopyOfItsIdentityToVote() {
         SimCluster cluster = SimCluster.start(70, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -347,7 +347,7 @@ class DiskScenarioTest {
 
     @Test
     @Tag("RD3")
-    void aNodeWhoseStateMachineIsSlowIsBehindAndShowsNothingOld() {
+    void aNodeWithASlowStateMachineServesNoStaleRead() {
         SimCluster cluster = SimCluster.start(72, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -377,15 +377,15 @@ class DiskScenarioTest {
     /** Guards against: a power loss leaves a log without an identity, and the node never starts again. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void anIdentityWhoseNameWasNotForcedIsDurableBeforeThereIsALog(int passes) {
+    void theIdentityFileIsDurableBeforeTheLogIsCreated(int passes) {
         SimCluster cluster = SimCluster.start(76, THREE);
         SimNode node = cluster.node(3);
-        // the first force is for the diary
+        // The first fsync is for the metadata file.
         node.crashAt(Failpoint.FORCE_DATA_DIRECTORY, 1, SimDisk.Loss.NONE);
         node.start();
         cluster.run(50);
         assertTrue(node.disk().exists("node.id") && !node.disk().exists("log"));
-        // its name is there, but only in the cache
+        // The identity file's directory entry is not durable yet.
         node.crashAt(Failpoint.FORCE_DATA_DIRECTORY, passes, SimDisk.Loss.ALL);
         node.start();
         cluster.run(50);
@@ -397,9 +397,9 @@ class DiskScenarioTest {
         cluster.converge();
     }
 
-    /** F9 and F11 in small: each damage by itself, from one and the same state. */
+    /** Applies each damage separately to the same initial state. */
     @Test
-    void anyDamageToWhatIsProvenIsRefusedOrHarmless() {
+    void damageToDurableBatchesIsRefusedOrHarmless() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Who may lead, and how soon somebody does. */
+/** Tests which node may be elected, and how quickly. */
 class ElectionScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     /** Heartbeat 300 ms, election timeout 3 s and half as much jitter: what the product does. */
@@ -61,7 +61,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aNewLeaderAnswersReadsThoughNobodyWrites() {
+    void aNewLeaderAnswersReadsWithoutAnyWrite() {
         SimCluster cluster = SimCluster.start(32, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -75,7 +75,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aRefusedPreVoteTeachesTheHigherTerm() {
+    void aRefusedPreVotePropagatesTheHigherTerm() {
         SimCluster cluster = SimCluster.start(33, THREE);
         SimNode n1 = cluster.node(1);
         SimNode n2 = cluster.node(2);
@@ -171,7 +171,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void everyGraphWithACentreOfAMajorityServesWrites() {
+    void writesSucceedInEveryTopologyWhereOneNodeReachesAMajority() {
         SortedMap<String, List<Integer>> shapes = shapesOfFive();
         assertEquals(34, shapes.size(), "graphs of five nodes that are not the same");
         int served = 0;
@@ -229,7 +229,7 @@ class ElectionScenarioTest {
         return largest;
     }
 
-    /** One graph of each shape, by the smallest picture that renaming its nodes can give. */
+    /** Returns one graph of each isomorphism class, keyed by its canonical form. */
     private static SortedMap<String, List<Integer>> shapesOfFive() {
         List<int[]> renamings = new ArrayList<>();
         permute(new int[] {1, 2, 3, 4, 5}, 0, renamings);

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Nodes that stop where few seeds come by: while a snapshot is on its way to a node that needs it, and while a leader
- * hands over. The others go on without whoever has stopped, and what it was doing comes to its end.
+ * Crashes nodes at failpoints that few seeds reach: during snapshot transfers and leadership transfers. The other nodes
+ * must continue, and the interrupted operation must complete.
  */
 class FailpointScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES.withSnapshots(5);
 
-    /** Who has a part in a snapshot that is sent. */
+    /** A node's role in a snapshot transfer. */
     enum Part {
         LEADER,
         GIVER,
@@ -40,7 +40,7 @@ class FailpointScenarioTest {
         "FORCE_INSTALL, RECEIVER",
         "RENAME_INSTALL, RECEIVER"
     })
-    void aSnapshotArrivesAlthoughANodeStopsOnItsWay(Failpoint place, Part part) {
+    void aSnapshotTransferCompletesDespiteACrash(Failpoint place, Part part) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
             SimCluster cluster = SimCluster.start(82, THREE);
             Caller caller = cluster.caller();
@@ -60,7 +60,7 @@ class FailpointScenarioTest {
             stops.crashAt(place, 0, loss);
             cluster.world().network().heal();
             cluster.await("the stop of " + stops.name(), 5_000, () -> stopped(cluster, place));
-            // with one of three down, this takes the node that needs the snapshot, or goes on without it
+            // With one node down, this write needs the snapshot's receiver unless that is the crashed node.
             cluster.insist(caller.write(stays, 1), stays);
             stops.start();
             cluster.run(1_000);
@@ -75,7 +75,7 @@ class FailpointScenarioTest {
         return cluster.world().counts().of(place.crashes()) == 1;
     }
 
-    /** How many snapshots of other nodes have taken the place of a state. */
+    /** Returns the number of snapshots installed. */
     private static long installed(SimCluster cluster) {
         return cluster.world().counts().of("snapshots installed");
     }
@@ -95,7 +95,7 @@ class FailpointScenarioTest {
 
     @Test
     @Tag("E5")
-    void aLeaderThatStopsWhileItHandsOverIsReplacedAndTheNextHandOverEnds() {
+    void aLeaderThatCrashesDuringATransferIsReplacedAndTheNextTransferCompletes() {
         SimCluster cluster = SimCluster.start(82, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();

@@ -65,7 +65,7 @@ class FigureEightTest {
         n5.crash(SimDisk.Loss.NONE);
     }
 
-    /** (c) n1 leads again and brings the old entries to n2 and n3; with entries of its new term it may only ask. */
+    /** (c) n1 leads again and replicates the old entries to n2 and n3, but none of its new term. */
     private void spreadOldEntries(long firstTerm, long at) {
         cluster.world().network().clearFilters();
         cluster.onlyCandidate(n1);

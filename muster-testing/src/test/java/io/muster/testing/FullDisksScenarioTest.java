@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All disks are full, so the leadership goes round. */
+/** Tests a cluster whose disks are all full, so that leadership keeps moving. */
 class FullDisksScenarioTest {
     /** Guards against: the write reports a missing quorum instead of full disks. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void whoeverGivesUpDuringAHandOverHearsOfTheDisks(long seed) {
+    void aCallThatTimesOutDuringATransferReportsFullDisks(long seed) {
         SimCluster cluster = SimCluster.start(seed, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();
@@ -52,12 +52,12 @@ class FullDisksScenarioTest {
 
     /** Guards against: writes report a missing quorum instead of full disks. */
     @Test
-    void whenABurstHasLeftNoRoomForVotesCallersHearOfTheDisks() {
+    void callsReportFullDisksWhenNoSpaceIsLeftForVotes() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();
         cluster.world().nodes().forEach(each -> each.disk().full(true));
-        // what is taken now is written when nobody can refuse it any more
+        // With slow disks, the writes are accepted before the lack of space is noticed.
         cluster.world().nodes().forEach(each -> each.slowness().disk(200_000));
         for (int i = 0; i < 3_000; i++) {
             caller.write(node, i, Duration.ofSeconds(1));
@@ -75,9 +75,9 @@ class FullDisksScenarioTest {
         cluster.converge();
     }
 
-    /** It takes no commands, so no write would ever meet the failure: it asked for space for ever, and seemed alive. */
+    /** Guards against: a node that accepts no writes never notices the failure and waits for space forever. */
     @Test
-    void aDiskThatFailsWhenThereIsRoomAgainStopsItsNode() {
+    void aDiskFailureAfterSpaceIsFreedStopsTheNode() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES.withNodes(1));
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();

@@ -27,7 +27,7 @@ class LongRunTest {
     }
 
     @Test
-    void refusesWhatIsNoTime() {
+    void refusesAnInvalidDuration() {
         Path file = temp.resolve("long-run.md");
         for (double hours : new double[] {0, -1, Double.NaN, Double.POSITIVE_INFINITY}) {
             assertThrows(IllegalArgumentException.class, () -> LongRun.run(hours, 0, file, 1));

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Changes of members that get into each other's way. */
+/** Tests overlapping membership changes. */
 class MembershipScenarioTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final SimCluster cluster = SimCluster.start(92, SimOptions.THREE_NODES);
 
-    /** Empty if it was done. */
+    /** Returns why a call was refused, or empty if it succeeded. */
     private static Optional<Reason> refusal(SimNode asked, Consumer<Administration> call) {
         Optional<Reason> refusal = asked.call(running -> {
             try {
@@ -37,7 +37,7 @@ class MembershipScenarioTest {
         return Objects.requireNonNull(refusal, "the node was down");
     }
 
-    /** Two voters are becoming three, and for a moment the leader hears no answer; gives the other one of the two. */
+    /** Starts promoting a third voter while replies to the leader are dropped, and returns the other existing voter. */
     private SimNode beginAPromotion() {
         SimNode leader = cluster.leader();
         SimNode other = cluster.otherThan(leader);
@@ -54,14 +54,14 @@ class MembershipScenarioTest {
 
     /** Guards against: a stop while two voters become three leaves the group without a leader. */
     @Test
-    void aStopInOrderWaitsForTheEndOfAChangeOfVoters() {
+    void aGracefulStopWaitsForAVoterChange() {
         beginAPromotion().stop();
         cluster.run(5_000);
         assertFalse(cluster.leader().status().committed().electorate().joint());
     }
 
     @Test
-    void readinessTellsOfTheOldVotersWhileAChangeIsUnderWay() {
+    void readinessReportsOutgoingVotersDuringAChange() {
         SimNode lost = beginAPromotion();
         lost.crash(SimDisk.Loss.NONE);
         cluster.run(5_000);
@@ -70,13 +70,13 @@ class MembershipScenarioTest {
         assertTrue(String.valueOf(reason).endsWith("of the previous voters with 1 of 2 voters, 2 are needed"), reason);
     }
 
-    /** Seed 35200 of members that are replaced: a removal nobody had waited for undid what had just been confirmed. */
+    /** Guards against: a pending removal undoes a change that was just confirmed. */
     @Test
-    void aCallOfTheAdministrationWaitsForTheChangeBeforeItThoughAllSeemsToBeSoAlready() {
+    void aSeeminglyRedundantChangeWaitsForThePendingOne() {
         SimNode leader = cluster.leader();
         SimNode asked = cluster.otherThan(leader);
         SimNode third = cluster.otherThan(leader, asked);
-        // the leader is heard, but not what it has written
+        // Heartbeats arrive, but entries do not.
         cluster.drop(message -> message instanceof Message.Append);
         assertEquals(
                 Optional.of(Reason.UNFINISHED),

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What reads cost, and what a lease may never do. The oracle of the callers judges every answer. */
+/** Tests the cost of reads and the safety of leases. The client oracle checks every result. */
 class ReadScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
-    /** The questions to the leader and its rounds that leave from now on. */
+    /** Counts read index requests and heartbeat rounds. */
     private static final class Rounds {
         private final Set<Long> begun = new TreeSet<>();
         private int questions;
@@ -55,13 +55,13 @@ class ReadScenarioTest {
                 Stream.generate(() -> caller.read(follower, 0)).limit(1_000).toList();
         cluster.await("all reads", 1_000, () -> reads.stream().allMatch(Caller.Read::answered));
         assertTrue(rounds.questions <= 2, rounds.questions + " questions to the leader");
-        // and what beats anyway meanwhile
+        // Allow for regular heartbeats.
         assertTrue(rounds.begun.size() <= 3, "rounds " + rounds.begun);
         assertEquals(0, rounds.binding, "nobody has asked for a lease");
     }
 
     @Test
-    void readsByLeaseCostARoundNowAndThen() {
+    void leaseReadsNeedOnlyOccasionalRounds() {
         SimCluster cluster = SimCluster.start(32, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -122,7 +122,7 @@ class ReadScenarioTest {
 
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43, 44})
-    void aLeaderThatSleptDoesNotTrustItsLease(long seed) {
+    void aLeaderDoesNotTrustItsLeaseAfterAPause(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -130,7 +130,7 @@ class ReadScenarioTest {
         cluster.await("a write", 1_000, first::acknowledged);
         Caller.Read lease = caller.read(old, 0, Consistency.LEASE);
         cluster.await("a lease", 1_000, lease::answered);
-        // asked while the lease holds, and answered by a thread that sleeps before it has read anything
+        // The read starts during the lease, but the node is paused before it runs.
         Caller.Read asleep = caller.read(old, 0, Consistency.LEASE);
         old.pause(5_000_000);
         SimNode next = cluster.otherThan(old);
@@ -147,7 +147,7 @@ class ReadScenarioTest {
 
     @Test
     @Tag("RD4")
-    void aVoterThatIsRestartedStaysBoundToALeaderThatStillLives() {
+    void aRestartedVoterKeepsItsLeasePromise() {
         for (long seed = 50; seed < 60; seed++) {
             SimCluster cluster = SimCluster.start(seed, THREE);
             Caller caller = cluster.caller();

@@ -28,7 +28,7 @@ class ReadinessScenarioTest {
         return Objects.requireNonNull(node.node()).status("default").ready();
     }
 
-    /** It hears what is committed, as far as it hears anything, and gets no entries. */
+    /** Drops appends to the lagging node, which still learns the commit index from heartbeats. */
     private void leaveBehind() {
         cluster.await("it to be ready", 1_000, this::ready);
         cluster.drop(message -> message instanceof Message.Append && message.to() == behind.key());
@@ -52,7 +52,7 @@ class ReadinessScenarioTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void notTwoElectionTimeoutsAfterItWasCutOffWhileItWorked(boolean leads) {
+    void aBusyNodeIsUnreadyTwoElectionTimeoutsAfterIsolation(boolean leads) {
         SimNode alone = leads ? leader : behind;
         cluster.insist(caller.write(alone, 0), alone);
         assertTrue(ready(alone));
@@ -62,7 +62,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void notWhenANewTermBegins() {
+    void aLaggingNodeIsUnreadyWhenANewTermBegins() {
         leaveBehind();
         writeAndWait();
         SimNode next = cluster.otherThan(leader, behind);
@@ -76,7 +76,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void notWhenItComesBackFromAPartition() {
+    void aLaggingNodeIsUnreadyAfterAPartition() {
         leaveBehind();
         cluster.isolate(behind);
         writeAndWait();
@@ -85,7 +85,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void notWhenItsGroupWasSilentBeforeThePause() {
+    void aLaggingNodeIsUnreadyIfItsGroupQuiescedBeforeThePause() {
         cluster.run(5_000);
         leaveBehind();
         behind.pause(60_000_000);
@@ -95,9 +95,9 @@ class ReadinessScenarioTest {
         demandNotReadyUntilItHasAll();
     }
 
-    /** The heartbeat that asks it to rest lies in its socket, and is the first thing that it will read. */
-    private void pauseAsTheGroupFallsSilent() {
-        // a voter would campaign when it goes on, and forget by that what it needs to rest
+    /** Pauses the node so that the first message it reads afterwards proposes to quiesce. */
+    private void pauseAsTheGroupQuiesces() {
+        // Demote it: a voter would campaign on resuming and so could not quiesce.
         leader.call(running -> {
             running.administration().demote(behind.name(), Duration.ofSeconds(1));
             return true;
@@ -115,8 +115,8 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void notWhenItsGroupFellSilentDuringThePause() {
-        pauseAsTheGroupFallsSilent();
+    void aLaggingNodeIsUnreadyIfItsGroupQuiescedDuringThePause() {
+        pauseAsTheGroupQuiesces();
         cluster.drop(message -> message.to() == behind.key() && (behind.still() || message instanceof Message.Append));
         writeAndWait();
         behind.resume();
@@ -124,14 +124,14 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void butSoonIfItHasMissedNothing() {
-        pauseAsTheGroupFallsSilent();
+    void aNodeThatMissedNothingIsSoonReady() {
+        pauseAsTheGroupQuiesces();
         behind.resume();
         cluster.await("it to be ready", 1_000, this::ready);
     }
 
     @Test
-    void aSilenceBeforeThePauseProvesNoQuorumAfterIt() {
+    void quiescenceBeforeAPauseProvesNoQuorumAfterIt() {
         cluster.run(5_000);
         behind.pause(60_000_000);
         cluster.isolate(behind);
@@ -144,7 +144,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void notWhenItGoesOnAfterAPause() {
+    void aLaggingNodeIsUnreadyAfterAPause() {
         leaveBehind();
         behind.pause(60_000_000);
         writeAndWait();

@@ -20,7 +20,7 @@ class ReplayTest {
     private static final Set<String> FOLLOWING = Set.of("restart", "tenants", "given up");
 
     @Test
-    void aCommandMeansTheRunThatHasWrittenIt() {
+    void aReplayCommandParsesBackToTheSameRun() {
         for (Replay replay : List.of(
                 Replay.whole(-3),
                 Replay.whole(347).only(List.of(21, 3, 17)),
@@ -36,7 +36,7 @@ class ReplayTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void invalidValuesAreRefused() {
         String seed = "-Dmuster.sim.seed=1 ";
         assertThrows(IllegalArgumentException.class, () -> Replay.of("mvn test"));
         assertThrows(IllegalArgumentException.class, () -> Replay.of(seed + "-Dmuster.sim.faults=3;17"));
@@ -62,8 +62,7 @@ class ReplayTest {
         int compared = 0;
         for (long seed = SEED; seed < SEED + 4; seed++) {
             Map<Integer, Fault> expected = new TreeMap<>();
-            // restarts follow crashes, so they come when these do, and a tenant calls when his last call is over; who
-            // can be given up in the end depends on whose data is intact
+            // Exclude events that depend on other faults: restarts, tenant calls and the final choice of stopped nodes.
             faults(Replay.whole(seed)).stream()
                     .filter(fault -> fault.number() % 3 == 0 && !FOLLOWING.contains(fault.kind()))
                     .forEach(fault -> expected.put(fault.number(), fault));
@@ -82,7 +81,7 @@ class ReplayTest {
     }
 
     @Test
-    void withoutFaultsNothingHappensToAnybody() {
+    void anEmptyScheduleInjectsNoFaults() {
         Replay none = Replay.whole(SEED).only(List.of());
         assertEquals(List.of(), faults(none));
         assertEquals(0, SwarmRun.run(none).counts().of("crashes of the process"));

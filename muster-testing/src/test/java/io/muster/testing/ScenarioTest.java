@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What must come of the faults that real systems lost data to, one script each. */
+/** Scenarios for faults that have caused data loss in other systems. */
 class ScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
@@ -52,11 +52,11 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void aVoteThatWasToldSurvivesAPowerLoss(long seed) {
+    void aGrantedVoteSurvivesAPowerLoss(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         SimNode voter = cluster.node(2);
         List<Message.VoteReply> told = new ArrayList<>();
-        // nobody may win: the vote arrives nowhere, but it has left
+        // Record the vote and drop it, so that no candidate wins.
         cluster.drop(message -> {
             if (message instanceof Message.VoteReply reply && !reply.pre()) {
                 if (reply.granted() && reply.from() == voter.key()) {
@@ -76,13 +76,13 @@ class ScenarioTest {
         if (found.term() == vote.term()) {
             assertEquals(vote.to(), found.votedFor(), "nor is the vote");
         }
-        // whoever wins in the end, S1 and S12 are checked on the way
+        // S1 and S12 are checked regardless of the winner.
         cluster.world().network().clearFilters();
         cluster.leader();
     }
 
     @Test
-    void aFollowerThatWasAloneForAMinuteDisturbsNobody() {
+    void aFollowerIsolatedForAMinuteRejoinsWithoutDisruption() {
         SimCluster cluster = SimCluster.start(12, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -103,7 +103,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aLeaderThatReachesNobodyStepsDownWithinATimeoutAndAnswersNothing() {
+    void anIsolatedLeaderStepsDownWithinATimeoutAndAnswersNothing() {
         SimCluster cluster = SimCluster.start(13, THREE);
         Caller caller = cluster.caller();
         Caller reader = cluster.caller();
@@ -260,7 +260,7 @@ class ScenarioTest {
         long hangs = cluster.world().scheduler().now() + 10_000_000;
         old.stallDisk(hangs);
         caller.write(old, 0);
-        // it hands over after half an election timeout; without that the others miss it only after more than two
+        // It transfers leadership after half an election timeout. Failure detection would take more than two.
         cluster.leaderOtherThan(old, 1_000);
         assertFalse(old.leads());
         cluster.run(10_000);
@@ -277,7 +277,7 @@ class ScenarioTest {
         List<Caller.Write> writes = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             Caller.Write write = caller.write(follower, i % 5);
-            // the caller is impatient as well: the same command id through every node
+            // The caller also retries the same command id through every node.
             cluster.world().nodes().forEach(write::send);
             writes.add(write);
             cluster.run(20);
@@ -291,7 +291,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aFarAndDivergentFollowerIsFoundWithFewQuestions() {
+    void aDivergentFollowerIsMatchedWithFewProbes() {
         SimCluster cluster = SimCluster.start(21, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -322,7 +322,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aLeaderThatSleptAnswersNoStaleRead() {
+    void aLeaderAnswersNoStaleReadAfterAPause() {
         SimCluster cluster = SimCluster.start(22, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -344,10 +344,10 @@ class ScenarioTest {
         cluster.converge();
     }
 
-    /** Ten times as many calls as may wait, again and again: whoever does not fit hears it at once, and nobody else. */
+    /** Repeatedly submits ten times the limit of pending calls. Only the excess is rejected, and immediately. */
     @Test
     @Tag("deep")
-    void aCrowdOfCallersCostsNeitherTheLeaderNorAnythingThatWasAcknowledged() {
+    void overloadLosesNeitherTheLeaderNorAcknowledgedWrites() {
         SimCluster cluster = SimCluster.start(36, THREE);
         SimNode leader = cluster.leader();
         long term = cluster.term();

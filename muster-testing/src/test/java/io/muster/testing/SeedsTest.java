@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SeedsTest {
     private static final int COUNT = 2_000;
 
-    /** What must have happened at least this often in all of these seeds: otherwise nothing was proven. */
+    /** Minimum event counts over all seeds, which show that the faults were exercised. */
     private static final List<Demand> DEMANDS = List.of(
             new Demand("crashes of a leader", 1_000),
             new Demand("crashes of the process", 1_000),
@@ -106,7 +106,7 @@ class SeedsTest {
     private record Demand(String what, long atLeast) {}
 
     @Test
-    void everySeedKeepsAllPromises() {
+    void everySeedKeepsAllInvariants() {
         Long single = Long.getLong("muster.sim.seed");
         long from = single != null ? single : Long.getLong("muster.sim.from", 0);
         long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(20, COUNT));

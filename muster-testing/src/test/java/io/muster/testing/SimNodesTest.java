@@ -247,7 +247,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aPauseWithholdsTheTurn() {
+    void tasksDoNotRunDuringAPause() {
         try (SimNodes sim = cluster(1).start()) {
             Task<Long> task = sleeper(sim.node("n1"), ofMillis(200));
             sim.runFor(ofMillis(100));

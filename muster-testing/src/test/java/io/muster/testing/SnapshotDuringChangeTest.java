@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A snapshot after each entry, and one that is installed at every step of a change of the members: the leader dies so
- * many microseconds after it was asked, and those who are left need the vote of a node whose log is long gone.
+ * Installs a snapshot at every stage of a membership change. The leader crashes at varying times after the request, and
+ * the survivors need the vote of a node whose missing entries have been compacted.
  */
 @Tag("deep")
 class SnapshotDuringChangeTest {
@@ -28,7 +28,7 @@ class SnapshotDuringChangeTest {
     private static final long LATEST_MICROS = 8_000;
     private static final long STEP_MICROS = 400;
 
-    /** How far the change was when the snapshot came: by the snapshot itself, and by the log of whoever leads. */
+    /** The stage of the change when the snapshot arrived, according to the snapshot and the leader's log. */
     private enum Stage {
         NOT_BEGUN,
         JOINT_APPENDED,
@@ -82,7 +82,7 @@ class SnapshotDuringChangeTest {
         long latest = scheduler.now() + 20_000_000;
         while (behind.status().snapshot() <= last) {
             assertTrue(scheduler.now() < latest, micros + " us: no snapshot on " + behind);
-            // closely: a moment later it holds the rest of the log, and has a snapshot of that
+            // Use small steps, because the node soon catches up and takes a newer snapshot.
             scheduler.runUntil(scheduler.now() + 20);
         }
         SimNode next = cluster.leaderOtherThan(leader, 1);

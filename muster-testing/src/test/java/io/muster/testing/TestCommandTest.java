@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 
 class TestCommandTest {
     @Test
-    void aTestIsNamedFromInsideOfIt() {
+    void theCommandNamesTheCallingTest() {
         String line = "mvn test -Dsurefire.failIfNoSpecifiedTests=false"
-                + " '-Dtest=TestCommandTest#aTestIsNamedFromInsideOfIt'";
+                + " '-Dtest=TestCommandTest#theCommandNamesTheCallingTest'";
         Supplier<String> deeper = TestCommand::ofCaller;
         assertEquals(line, TestCommand.ofCaller());
         assertEquals(line, deeper.get());

@@ -37,7 +37,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("O5")
-    void aLateAnswerToAnEarlierLifeOfANodeAnswersNoCallOfThisOne() {
+    void aLateReplyToAnEarlierIncarnationCompletesNoCall() {
         SimCluster cluster = SimCluster.start(41, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -89,7 +89,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("O9")
-    void aCallThatIsRepeatedUnderItsIdIsNotTakenForANewOneWhenItsSessionIsGone() {
+    void aRetryIsNotTreatedAsANewCallAfterItsSessionExpires() {
         SimCluster cluster = SimCluster.start(46, THREE.withSessionMillis(500));
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -112,7 +112,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void aCallerThatBlocksLetsTimePass() {
+    void aBlockingCallAdvancesVirtualTime() {
         SimCluster cluster = SimCluster.start(43, THREE);
         cluster.run(100);
         SimNode node = cluster.node(2);
@@ -129,7 +129,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void aNodeThatStopsInOrderIsDoneWithItsCallsAndNeedsNoRepair() {
+    void aGracefulStopCompletesAllCallsAndNeedsNoRepair() {
         SimCluster cluster = SimCluster.start(44, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -152,7 +152,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void aLeaderThatStopsDoesNotHandOverToAMachineThatHasJustLostItsPower() {
+    void aStoppingLeaderDoesNotTransferToANodeThatJustLostPower() {
         for (int other = 1; other < 5; other++) {
             SimCluster cluster = SimCluster.start(45, THREE.withNodes(5));
             SimNode leader = cluster.leader();
@@ -164,9 +164,9 @@ class WholeNodeTest {
         }
     }
 
-    /** A load balancer that asks in that moment would have nobody left. */
+    /** Otherwise a load balancer that probes during the transfer would find no ready node. */
     @Test
-    void nobodyIsUnreadyWhileTheLeadershipIsHandedOver() {
+    void allNodesStayReadyDuringALeadershipTransfer() {
         SimCluster cluster = SimCluster.start(46, THREE);
         SimNode leader = cluster.leader();
         List<ClusterEvent> events = new ArrayList<>();
@@ -177,7 +177,7 @@ class WholeNodeTest {
         }
         cluster.run(3_000);
         events.clear();
-        // so that nobody leads for longer than it takes the nodes to look at themselves
+        // Make the leaderless period longer than the interval of the readiness check.
         cluster.world().nodes().forEach(node -> node.slowness().disk(100_000));
         leader.stop();
         cluster.leaderOtherThan(leader, 2_000);

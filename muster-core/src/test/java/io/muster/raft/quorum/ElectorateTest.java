@@ -68,7 +68,7 @@ class ElectorateTest {
     }
 
     @Test
-    void nobodyDecidesForNobody() {
+    void anEmptyElectorateHasNoQuorum() {
         assertFalse(Electorate.of(VoterSet.NONE).decidedBy(key -> true));
         assertFalse(Electorate.of(VoterSet.NONE).blockedBy(key -> true));
         assertFalse(Electorate.of(VoterSet.NONE).contains(1));

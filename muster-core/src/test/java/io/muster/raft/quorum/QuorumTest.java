@@ -20,7 +20,7 @@ class QuorumTest {
     }
 
     @Test
-    void majorityReachesExactlyWhatMoreThanHalfReach() {
+    void majorityValueIsTheHighestThatMoreThanHalfReach() {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 20_000; round++) {
             long[] values = new long[1 + random.nextInt(7)];

@@ -12,8 +12,8 @@ final class AckDurable extends Checker {
     private static final int REQUESTS = 4096;
 
     /**
-     * Newest requests that a node has received, each in the place of its number: what an acknowledgement of them stands
-     * for. One of an earlier term is never acknowledged and takes no place.
+     * Maps a node's recent append requests to the last entry that an acknowledgement would cover. Requests of earlier
+     * terms are never acknowledged and are not stored.
      */
     private static final class Requests {
         private final long[] terms = new long[REQUESTS];
@@ -73,7 +73,7 @@ final class AckDurable extends Checker {
         }
         Ledger disk = node.journal().durable();
         EntryId asked = received.of(node).end(reply.term(), reply.request());
-        // whoever is asked for what its snapshot covers answers for all that the snapshot covers
+        // A request below the base of the log is acknowledged up to the base.
         long covered = Math.min(reply.match(), disk.base());
         boolean holds = reply.match() <= disk.last()
                 && (asked == null

@@ -32,12 +32,12 @@ final class Audience {
         }
     }
 
-    /** Those who listen at all. */
+    /** Returns all subscribers of this event. */
     Checker[] all() {
         return all;
     }
 
-    /** Those who want to hear of a kind. */
+    /** Returns the subscribers for one kind of event. */
     Checker[] of(Class<?> kind) {
         for (int i = 0; i < kinds.length; i++) {
             if (kinds[i] == kind) {

@@ -30,11 +30,9 @@ interface CallChecker extends Invariant {
     default void invoked(long serial, int client, int key) {}
 
     /**
-     * The state machine of a node carried a write out: not a repetition answered from the session table.
+     * Called when a node applies a write, except for a deduplicated retry.
      *
-     * @param node who
-     * @param effect what it did
-     * @param known what another node, or this one in another life, did with the same write; null if nobody has
+     * @param known the effect of the same write on another node or incarnation, or null
      */
     default void executed(NodeView node, Effect effect, @Nullable Effect known) {}
 
@@ -44,7 +42,7 @@ interface CallChecker extends Invariant {
     /** A caller was told that a write will never take effect: DEFINITE. */
     default void failed(long serial) {}
 
-    /** A caller was told that nobody knows what became of a write: UNKNOWN. */
+    /** Called when a write fails with outcome UNKNOWN. */
     default void unknown(long serial) {}
 
     /** A read was answered. */

@@ -6,11 +6,7 @@ import java.util.function.BooleanSupplier;
 public final class CallsEnd implements Goal {
     private final BooleanSupplier idle;
 
-    /**
-     * Waits for the last call.
-     *
-     * @param idle whether nobody waits for an answer
-     */
+    /** Creates the goal. {@code idle} reports whether all calls have completed. */
     public CallsEnd(BooleanSupplier idle) {
         this.idle = idle;
     }

@@ -16,144 +16,61 @@ import java.util.Set;
 public abstract class Checker implements Invariant {
     Checker() {}
 
-    /**
-     * A node was started; its status and journal are those that recovery found.
-     *
-     * @param node who
-     */
+    /** Called after a node has started with its recovered status and journal. */
     public void started(NodeView node) {}
 
-    /**
-     * A replica is about to take a step; its status is still the one before.
-     *
-     * @param node who
-     * @param input what it is given
-     */
+    /** Called before a replica handles an input. */
     public void stepping(NodeView node, Input input) {}
 
-    /**
-     * That input is a message.
-     *
-     * @param node receiver
-     * @param message the message
-     */
+    /** Called before a replica handles a message. */
     public void receiving(NodeView node, Message message) {}
 
-    /**
-     * A replica asked for a write that is not yet in its journal.
-     *
-     * @param node who
-     * @param write the write
-     */
+    /** Called before a write is added to the node's journal. */
     public void writing(NodeView node, Write write) {}
 
-    /**
-     * A replica has taken a step; its writes are in the journal, its messages have not left yet.
-     *
-     * @param node who
-     */
+    /** Called after a step, when its writes are in the journal but its messages are not sent yet. */
     public void stepped(NodeView node) {}
 
-    /**
-     * That step has asked for writes. Told after {@link #stepped}, as are the next ones.
-     *
-     * @param node who
-     */
+    /** Called after {@link #stepped} if the step issued writes. */
     public void wrote(NodeView node) {}
 
-    /**
-     * That step has changed the role or the term of the replica.
-     *
-     * @param node who
-     */
+    /** Called after {@link #stepped} if the role or term changed. */
     public void turned(NodeView node) {}
 
-    /**
-     * That step has moved the commit index of the replica.
-     *
-     * @param node who
-     */
+    /** Called after {@link #stepped} if the commit index changed. */
     public void committed(NodeView node) {}
 
-    /**
-     * That step has left the replica leading.
-     *
-     * @param leader who
-     */
+    /** Called after {@link #stepped} if the replica is the leader. */
     public void leading(NodeView leader) {}
 
-    /**
-     * A message leaves.
-     *
-     * @param node sender
-     * @param message the message
-     */
+    /** Called when a node sends a message. */
     public void sending(NodeView node, Message message) {}
 
-    /**
-     * More of a journal became durable.
-     *
-     * @param node whose
-     */
+    /** Called after an fsync of the node's log. */
     public void forced(NodeView node) {}
 
-    /**
-     * The state machine of a node applies an entry.
-     *
-     * @param node who
-     * @param entry the entry
-     */
+    /** Called when a node applies an entry. */
     public void applying(NodeView node, Entry entry) {}
 
-    /**
-     * The state machine of a node is replaced by a snapshot.
-     *
-     * @param node who
-     * @param mark what the snapshot stands for
-     */
+    /** Called when a node restores its state machine from a snapshot. */
     public void restoring(NodeView node, SnapshotMark mark) {}
 
-    /**
-     * The state machine of a node has carried a command out.
-     *
-     * @param node who
-     * @param index position of its entry
-     * @param digest of the state afterwards
-     */
+    /** Called after a command was applied, with the digest of the resulting state. */
     public void executed(NodeView node, long index, long digest) {}
 
-    /**
-     * A read of a node has got its index.
-     *
-     * @param node who asked
-     * @param read id of the question
-     * @param index what the read has to wait for
-     */
+    /** Called when a read receives its read index. */
     public void answering(NodeView node, long read, long index) {}
 
-    /**
-     * A node lets linearizable reads run.
-     *
-     * @param node who
-     * @param index the index that they had to wait for
-     * @param applied what its state has applied
-     */
+    /** Called when a node runs linearizable reads, with their read index and its applied index. */
     public void reading(NodeView node, long index, long applied) {}
 
-    /**
-     * A caller gets an answer for which nobody was asked: by a lease, by an earlier answer of the quorum, or because
-     * its session has seen no more.
-     *
-     * @param node who answers
-     * @param level how fresh the answer has to be
-     */
+    /** Called when a read is served without a quorum round, based on a lease, an earlier round or its session. */
     public void known(NodeView node, Consistency level) {}
 
     /**
-     * Nobody has wanted anything for a while, and nothing was broken meanwhile.
+     * Called for each working node after a period without calls or faults.
      *
-     * @param node one of those that work
-     * @param working keys of all of them
+     * @param working keys of all working nodes
      */
     public void resting(NodeView node, Set<Long> working) {}
 }

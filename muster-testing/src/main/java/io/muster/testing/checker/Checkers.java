@@ -32,7 +32,7 @@ public final class Checkers extends Checker {
     private final Checker[] onRead;
     private final Checker[] onKnown;
     private long checks;
-    // the step that is being taken: what it was given, and whether it has asked for writes
+    // The input type of the current step, and whether the step issued writes.
     private Class<?> given = Input.class;
     private boolean wrote;
 
@@ -110,11 +110,7 @@ public final class Checkers extends Checker {
                 new CampaignByNewestConfig()));
     }
 
-    /**
-     * Those invariants that can be judged by looking at one node alone, for whoever sees many histories at once.
-     *
-     * @return the checkers in the order in which they must be told
-     */
+    /** Returns the checkers that need only one node's state, for use in exhaustive searches. */
     public static Checkers ofOneNode() {
         return new Checkers(List.of(
                 new LeaderAppendOnly(),
@@ -151,7 +147,7 @@ public final class Checkers extends Checker {
         }
     }
 
-    /** Tells of the message, too, if the input is one. */
+    /** Also calls {@link #receiving} if the input is a message. */
     @Override
     public void stepping(NodeView node, Input input) {
         Message message = input instanceof Input.Received received ? received.message() : null;

@@ -13,7 +13,7 @@ public final class ClientOracle {
     private long acknowledged;
     private long reads;
 
-    /** Nothing was asked for. */
+    /** Creates an oracle with all client-side checkers. */
     public ClientOracle() {
         all = new CallChecker[] {
             new NoPhantom(history),
@@ -29,7 +29,7 @@ public final class ClientOracle {
         };
     }
 
-    /** One of them alone. */
+    /** Creates an oracle with a single checker. */
     ClientOracle(Function<WriteHistory, CallChecker> one) {
         all = new CallChecker[] {one.apply(history)};
     }
@@ -67,9 +67,9 @@ public final class ClientOracle {
     }
 
     /**
-     * The state machine of a node carried a write out: not a repetition answered from the session table.
+     * Records that a node applied a write. Not called for a deduplicated retry.
      *
-     * @param node who
+     * @param node the applying node
      * @param index position of the entry
      * @param serial number of the write
      * @param sets false if it removes the key
@@ -82,7 +82,7 @@ public final class ClientOracle {
                 : new Effect(index, attempt.client(), attempt.key(), serial, sets, before);
         Effect known = history.of(serial);
         if (effect.equals(known)) {
-            // judged when the first replica did the very same; what callers are told later is held against it then
+            // The same effect was already checked on the first replica. Later replies are checked against it.
             return;
         }
         for (CallChecker each : all) {
@@ -120,10 +120,8 @@ public final class ClientOracle {
     }
 
     /**
-     * A client was told that nobody knows what became of a write. It may take effect later, even after later writes of
-     * the same client.
-     *
-     * @param serial number of the write
+     * Records that a write ended with an unknown outcome. It may still take effect, even after the client's later
+     * writes.
      */
     public void abandoned(long serial) {
         for (CallChecker each : all) {
@@ -141,7 +139,7 @@ public final class ClientOracle {
     }
 
     /**
-     * A read was answered that promises never to go back behind what its client has seen.
+     * Records a read whose level guarantees monotonic reads.
      *
      * @param client who read
      * @param demanded what it was promised to see; if linearizable, what {@link #demanded} said when it began
@@ -154,7 +152,7 @@ public final class ClientOracle {
     }
 
     /**
-     * A read was answered that may go back behind what its client has seen before.
+     * Records a read whose level does not guarantee monotonic reads.
      *
      * @param client who read
      * @param demanded index that it was promised to see

@@ -13,7 +13,7 @@ public final class CommittedLog {
     private final Ledger log = new Ledger();
     private long[] committedIn = new long[256];
 
-    /** Nothing is committed. */
+    /** Creates an empty log. */
     public CommittedLog() {}
 
     /**

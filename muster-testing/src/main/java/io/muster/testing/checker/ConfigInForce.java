@@ -13,7 +13,7 @@ import java.util.Deque;
  * when its entry is truncated, and at most one configuration is uncommitted.
  */
 final class ConfigInForce extends Checker {
-    /** A configuration of a log and where it stands. */
+    /** A configuration and its log index. */
     private record Placed(long index, Membership membership) {}
 
     private final CommittedLog committed;
@@ -55,7 +55,7 @@ final class ConfigInForce extends Checker {
             case Write.CompactPrefix compact -> {
                 if (node.journal().issued().termAt(compact.base().index())
                         != compact.base().term()) {
-                    // another history: the snapshot says who the members are, and S19 looks at that
+                    // A snapshot replaced the log. S19 checks its membership.
                     log.clear();
                 }
             }
@@ -76,7 +76,7 @@ final class ConfigInForce extends Checker {
         }
         Placed last = log.peekLast();
         boolean same = last != null && last.index == index && last.membership.equals(members);
-        // one that recovery has found, and that was cut off since, gives way to one that nobody here has seen
+        // If a recovered configuration was truncated, this checker never saw the one before it.
         boolean seen = last != null;
         if (seen && !same) {
             throw new InvariantViolation(
@@ -93,7 +93,7 @@ final class ConfigInForce extends Checker {
         }
     }
 
-    /** The very object that the replica goes by takes the place of an equal one: comparing them costs nothing then. */
+    /** Stores the replica's own instance, so that later comparisons succeed by identity. */
     @Override
     public void wrote(NodeView node) {
         Deque<Placed> log = logs.of(node);
@@ -101,7 +101,7 @@ final class ConfigInForce extends Checker {
         log.addLast(new Placed(node.status().membershipIndex(), node.status().membership()));
     }
 
-    /** A new leader may not know yet that the first of two was committed, but then somebody does. */
+    /** Checks that at most one change is uncommitted. Uses the global commit index, since a new leader's may lag. */
     private void demandOneChange(NodeView node, Deque<Placed> log) {
         long known = Math.max(node.status().commit(), committed.last().index());
         int open = 0;

@@ -9,7 +9,7 @@ public final class DigestEqual extends Checker {
 
     private long[] digests = new long[256];
 
-    /** Nothing was applied. */
+    /** Creates the checker. */
     public DigestEqual() {}
 
     @Override

@@ -10,7 +10,7 @@ public final class FewLeaders implements Invariant {
     private final int groups;
 
     /**
-     * There is a leader now.
+     * Starts counting once every group has a leader.
      *
      * @param elected how many were elected so far
      * @param groups number of groups

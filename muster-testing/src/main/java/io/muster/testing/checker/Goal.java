@@ -2,17 +2,9 @@ package io.muster.testing.checker;
 
 /** A liveness invariant: a condition that must become true after the faults have ended. */
 public interface Goal extends Invariant {
-    /**
-     * What is waited for.
-     *
-     * @return for the message of whoever has waited too long
-     */
+    /** Describes the goal for a timeout message. */
     String what();
 
-    /**
-     * Whether it has come true.
-     *
-     * @return true from then on, as long as nothing is broken
-     */
+    /** Returns whether the goal is reached. It then stays reached until the next fault. */
     boolean reached();
 }

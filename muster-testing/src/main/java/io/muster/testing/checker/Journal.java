@@ -30,17 +30,13 @@ public final class Journal {
     private HardState durableState = HardState.INITIAL;
     private final Deque<Change> pending = new ArrayDeque<>();
     private final Ledger committed;
-    // what was durable before somebody put other files there; the node may have told of it
+    // The durable log before its files were replaced. The node may have acknowledged these entries.
     private Ledger lost = new Ledger();
     // hashes of what was durable until a leader had it cut off or replaced by a snapshot
     private final Set<Long> givenUp = new HashSet<>();
     private long cuts;
 
-    /**
-     * Nothing was ever written.
-     *
-     * @param committed what the group has committed: a log that begins behind a snapshot goes on from there
-     */
+    /** Creates an empty journal. The group's committed log supplies the entries that a snapshot covers. */
     public Journal(CommittedLog committed) {
         this(committed.log());
     }
@@ -67,11 +63,7 @@ public final class Journal {
         return issued;
     }
 
-    /**
-     * The part of it that survives any crash.
-     *
-     * @return changes with later forces
-     */
+    /** Returns a live view of the durable part of the log. */
     public Ledger durable() {
         return durable;
     }
@@ -103,12 +95,7 @@ public final class Journal {
         return cuts;
     }
 
-    /**
-     * How much is durable in this run.
-     *
-     * @param sequence number of a write
-     * @return whether that write and all before it are
-     */
+    /** Returns whether all writes up to a sequence number are durable. */
     boolean holds(long sequence) {
         return pending.isEmpty() || pending.peekFirst().sequence > sequence;
     }
@@ -147,11 +134,7 @@ public final class Journal {
         }
     }
 
-    /**
-     * Storage has forced all writes up to a number.
-     *
-     * @param sequence number of the last one
-     */
+    /** Records that all writes up to a sequence number were fsynced. */
     public void forced(long sequence) {
         while (!pending.isEmpty() && pending.peekFirst().sequence <= sequence) {
             apply(pending.removeFirst());
@@ -187,11 +170,7 @@ public final class Journal {
         return givenUp.contains(other.hashAt(index));
     }
 
-    /**
-     * What is known now, unchanged by what comes.
-     *
-     * @return a copy
-     */
+    /** Returns an independent copy. */
     public Journal copy() {
         Journal copy = new Journal(committed);
         copy.become(this);
@@ -199,22 +178,14 @@ public final class Journal {
     }
 
     /**
-     * Whether this disk holds the entries of another log, or held them until it was robbed of them: what was
-     * acknowledged then may arrive after that.
-     *
-     * @param other the log of a leader
-     * @param index up to where
-     * @return false if it never did
+     * Returns whether this disk matches another log up to an index, or did before its files were replaced. An
+     * acknowledgement may arrive after the replacement.
      */
     boolean held(Ledger other, long index) {
         return durable.agrees(other, index) || lost.agrees(other, index);
     }
 
-    /**
-     * Somebody has put other files in the place of those of a node that is down.
-     *
-     * @param other what is known of those files
-     */
+    /** Records that the files of a stopped node were replaced by those that another journal describes. */
     public void become(Journal other) {
         lost = durable;
         durable = other.durable.copy();
@@ -237,14 +208,7 @@ public final class Journal {
         pending.clear();
     }
 
-    /**
-     * The node was restarted. What it found must be what was durable and then any number of the writes that were under
-     * way, in their order: whatever else it is, something was lost, or came back that had never been there.
-     *
-     * @param node name for the message
-     * @param found the log that recovery found
-     * @param state term and vote that recovery found
-     */
+    /** Checks that recovery found exactly the durable state plus a prefix of the pending writes. */
     public void recovered(String node, Ledger found, HardState state) {
         String before = text(durable, durableState);
         int possible = pending.size();

@@ -11,15 +11,15 @@ import io.muster.raft.Role;
  * does.
  */
 final class KnownBeforeRead extends Checker {
-    /** Questions of one life, whose numbers are close together, and the highest index that answered one of them. */
-    private static final class Life {
+    /** The range of read ids of one incarnation, and the highest read index granted to them. */
+    private static final class Incarnation {
         private boolean asked;
         private long first;
         private long last;
         private long known = -1;
     }
 
-    private final PerNode<Life> lives = new PerNode<>(Life::new);
+    private final PerNode<Incarnation> incarnations = new PerNode<>(Incarnation::new);
 
     @Override
     public String id() {
@@ -28,36 +28,38 @@ final class KnownBeforeRead extends Checker {
 
     @Override
     public void started(NodeView node) {
-        lives.reset(node);
+        incarnations.reset(node);
     }
 
     @Override
     @Only(Input.ReadAsked.class)
     public void stepping(NodeView node, Input input) {
         if (input instanceof Input.ReadAsked asked) {
-            Life life = lives.of(node);
-            // by their difference: the first number is drawn, and may be one of the largest
-            life.first = life.asked && asked.read() - life.first > 0 ? life.first : asked.read();
-            life.last = life.asked && asked.read() - life.last < 0 ? life.last : asked.read();
-            life.asked = true;
+            Incarnation incarnation = incarnations.of(node);
+            // Compare by difference: ids start at a random value and may overflow.
+            incarnation.first =
+                    incarnation.asked && asked.read() - incarnation.first > 0 ? incarnation.first : asked.read();
+            incarnation.last =
+                    incarnation.asked && asked.read() - incarnation.last < 0 ? incarnation.last : asked.read();
+            incarnation.asked = true;
         }
     }
 
     @Override
     public void answering(NodeView node, long read, long index) {
-        Life life = lives.of(node);
-        if (life.asked && read - life.first >= 0 && read - life.last <= 0) {
-            life.known = Math.max(life.known, index);
+        Incarnation incarnation = incarnations.of(node);
+        if (incarnation.asked && read - incarnation.first >= 0 && read - incarnation.last <= 0) {
+            incarnation.known = Math.max(incarnation.known, index);
         }
     }
 
     @Override
     public void reading(NodeView node, long index, long applied) {
-        if (lives.of(node).known < index) {
+        if (incarnations.of(node).known < index) {
             throw new InvariantViolation(
                     id(),
                     node.name() + " runs reads at index " + index + ", but since its start it has learned of index "
-                            + lives.of(node).known + " only");
+                            + incarnations.of(node).known + " only");
         }
     }
 
@@ -66,7 +68,7 @@ final class KnownBeforeRead extends Checker {
         boolean leads = node.status().role() == Role.LEADER
                 && node.journal().issued().termAt(node.status().commit())
                         == node.status().term();
-        if (level != Consistency.LOCAL && !leads && lives.of(node).known < 0) {
+        if (level != Consistency.LOCAL && !leads && incarnations.of(node).known < 0) {
             throw new InvariantViolation(
                     id(),
                     node.name() + " reads at level " + level + ", but has learned no commit index since its start");

@@ -14,7 +14,7 @@ final class LeaderAppendOnly extends Checker {
     @Override
     @Only(Write.TruncateSuffix.class)
     public void writing(NodeView node, Write write) {
-        // still the status before the step: whoever led then and truncates now has overwritten its own log
+        // The status is still that before the step, so this detects a leader truncating its own log.
         if (write instanceof Write.TruncateSuffix truncate
                 && node.status().role() == Role.LEADER
                 && truncate.term() == node.status().term()) {

@@ -25,10 +25,10 @@ import java.util.Set;
 final class LeaseKept extends Checker {
     private record Round(long number, long tick) {}
 
-    /** Who may be elected in a term although voters are bound. */
-    private record Heir(long term, long candidate) {}
+    /** A transfer target, which may be elected in a term despite lease promises. */
+    private record TransferTarget(long term, long candidate) {}
 
-    /** What one node has heard and sent in its present life. */
+    /** The lease state of a node's current incarnation. */
     private static final class Clock {
         private boolean ticked;
         private long now;
@@ -45,7 +45,7 @@ final class LeaseKept extends Checker {
 
     private final PerNode<Clock> clocks = new PerNode<>(Clock::new);
     private final Map<Long, Clock> byKey = new HashMap<>();
-    private final Set<Heir> heirs = new HashSet<>();
+    private final Set<TransferTarget> heirs = new HashSet<>();
 
     @Override
     public String id() {
@@ -67,7 +67,7 @@ final class LeaseKept extends Checker {
             Clock clock = clocks.of(node);
             clock.now = tick.now();
             if (!clock.ticked && clock.term > 0) {
-                // whoever comes back may have been bound a moment before it stopped
+                // A restarted node may have made a lease promise just before it stopped.
                 clock.boundUntil = clock.now + timing(node).bindingTicks();
             }
             clock.ticked = true;
@@ -83,7 +83,7 @@ final class LeaseKept extends Checker {
     public void sending(NodeView node, Message message) {
         if (message instanceof Message.TimeoutNow told) {
             clocks.of(node).handedOver = told.term();
-            heirs.add(new Heir(told.term() + 1, told.to()));
+            heirs.add(new TransferTarget(told.term() + 1, told.to()));
         }
         if (message instanceof Message.Heartbeat beat && beat.binding()) {
             Clock leader = clocks.of(node);
@@ -106,7 +106,7 @@ final class LeaseKept extends Checker {
     public void receiving(NodeView node, Message message) {
         if (message instanceof Message.TimeoutNow told
                 && told.term() >= node.status().term()) {
-            // that leader relies on nobody any more, whoever wins in the end
+            // The leader has given up its lease, regardless of who wins the election.
             clocks.of(node).boundUntil = Long.MIN_VALUE;
         }
         if (message instanceof Message.Heartbeat beat
@@ -132,8 +132,8 @@ final class LeaseKept extends Checker {
                 && (save.state().votedFor() != voter.vote || save.state().term() != voter.term);
         voter.term = save.state().term();
         voter.vote = save.state().votedFor();
-        boolean heir = heirs.contains(new Heir(voter.term, voter.vote));
-        if (votes && !heir && !alone(node) && voter.now < voter.boundUntil) {
+        boolean target = heirs.contains(new TransferTarget(voter.term, voter.vote));
+        if (votes && !target && !alone(node) && voter.now < voter.boundUntil) {
             throw new InvariantViolation(
                     id(),
                     node.name() + " votes for " + voter.vote + " in term " + voter.term + " at tick " + voter.now

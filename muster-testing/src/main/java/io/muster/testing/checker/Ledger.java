@@ -51,16 +51,10 @@ public final class Ledger {
         return base;
     }
 
-    /**
-     * Lets the log begin behind an entry that is committed. If this log does not hold it, it was another one: then the
-     * committed log takes its place, up to that entry.
-     *
-     * @param next the entry
-     * @param committed what the cluster has committed
-     */
+    /** Compacts the log up to a committed entry. A log without that entry is replaced by the committed prefix. */
     public void startAt(EntryId next, Ledger committed) {
         if (next.index() == 1 && committed.last == 0 && termAt(1) == next.term()) {
-            // nobody has to commit the entry that founds a cluster
+            // The bootstrap entry is committed by definition.
             committed.add(next.term(), hashAt(1));
         }
         if (committed.termAt(next.index()) != next.term()) {
@@ -143,13 +137,7 @@ public final class Ledger {
         last = Math.min(last, Math.max(0, from - 1));
     }
 
-    /**
-     * The hash of a log that goes on with one more entry.
-     *
-     * @param before hash up to the entry before
-     * @param entry the entry
-     * @return never -1
-     */
+    /** Returns the hash of a log after appending an entry; never -1. */
     public static long chain(long before, Entry entry) {
         long z = before * 0x9E3779B97F4A7C15L
                 + entry.index() * 0xC2B2AE3D27D4EB4FL

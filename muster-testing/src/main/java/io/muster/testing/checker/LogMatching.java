@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class LogMatching extends Checker {
     private static final long NONE = -1;
 
-    /** What was seen of the entries of one term, which lie side by side: one leader has made them. */
+    /** The hashes seen for the consecutive entries of one term. */
     private static final class Term {
         private final long term;
         private long first;
@@ -24,7 +24,7 @@ final class LogMatching extends Checker {
             Arrays.fill(hashes, NONE);
         }
 
-        /** The hash that was seen first at an index: that of this holder if it is the first one. */
+        /** Returns the first hash seen at an index, recording the given one if there is none. */
         long firstSeen(long index, long hash, NodeView holder) {
             int place = place(index);
             if (hashes[place] == NONE) {
@@ -82,7 +82,7 @@ final class LogMatching extends Checker {
         if (write instanceof Write.TruncateSuffix truncate) {
             upTo[0] = Math.min(upTo[0], truncate.from() - 1);
         } else if (write instanceof Write.CompactPrefix compact) {
-            // the log may be another one from here on
+            // A snapshot may have replaced the log from this index on.
             upTo[0] = Math.min(upTo[0], compact.base().index());
         }
     }

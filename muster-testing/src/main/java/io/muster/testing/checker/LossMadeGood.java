@@ -7,7 +7,7 @@ public final class LossMadeGood implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
     /**
-     * Waits until everybody has a vote.
+     * Creates the goal that all nodes are voters.
      *
      * @param groups the nodes that work, for each group; all of them had a vote
      */

@@ -18,7 +18,7 @@ final class NoPhantom implements CallChecker {
         return "O1";
     }
 
-    /** The text is made only if it is needed: there is one for each entry on each node. */
+    /** Checks that a write was attempted. The message is built lazily because this runs for every entry. */
     private void demand(long serial, Supplier<String> what) {
         if (history.attempt(serial) == null) {
             throw new InvariantViolation(id(), what.get() + ", but no client issued write " + serial);

@@ -14,12 +14,12 @@ import io.muster.raft.Write;
  */
 final class NoStaleEffect extends Checker {
     /** What a replica has asked for since its start. */
-    private static final class Life {
+    private static final class Incarnation {
         private long tick = Long.MIN_VALUE;
         private long handed;
     }
 
-    private final PerNode<Life> lives = new PerNode<>(Life::new);
+    private final PerNode<Incarnation> incarnations = new PerNode<>(Incarnation::new);
 
     @Override
     public String id() {
@@ -28,12 +28,12 @@ final class NoStaleEffect extends Checker {
 
     @Override
     public void started(NodeView node) {
-        lives.reset(node);
+        incarnations.reset(node);
     }
 
     @Override
     public void applying(NodeView node, Entry entry) {
-        lives.of(node).handed = entry.index();
+        incarnations.of(node).handed = entry.index();
     }
 
     @Override
@@ -41,11 +41,13 @@ final class NoStaleEffect extends Checker {
     public void stepping(NodeView node, Input input) {
         boolean present =
                 switch (input) {
-                    case Input.Tick tick -> ticks(lives.of(node), tick.now());
+                    case Input.Tick tick -> ticks(incarnations.of(node), tick.now());
                     case Input.Persisted persisted -> node.journal().holds(persisted.sequence());
                     case Input.Applied applied ->
                         applied.index()
-                                <= Math.max(lives.of(node).handed, node.status().snapshot());
+                                <= Math.max(
+                                        incarnations.of(node).handed,
+                                        node.status().snapshot());
                     case Input.SnapshotTaken taken ->
                         taken.mark().last().index() <= node.status().applied();
                     case Input.SnapshotFetched fetched -> true;
@@ -69,9 +71,9 @@ final class NoStaleEffect extends Checker {
         }
     }
 
-    private static boolean ticks(Life life, long now) {
-        boolean forward = now >= life.tick;
-        life.tick = now;
+    private static boolean ticks(Incarnation incarnation, long now) {
+        boolean forward = now >= incarnation.tick;
+        incarnation.tick = now;
         return forward;
     }
 
@@ -102,7 +104,7 @@ final class NoStaleEffect extends Checker {
         }
     }
 
-    /** Messages that wait for storage may be more: whoever is behind is told so. */
+    /** Compares two states, ignoring held messages: a stale sender may be sent the current term. */
     private static boolean same(Status a, Status b) {
         return a.role() == b.role()
                 && a.term() == b.term()

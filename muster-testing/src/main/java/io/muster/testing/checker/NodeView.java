@@ -8,25 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The checkers' view of a node. A crashed node stays visible, because the content of its disk still counts. */
 public interface NodeView {
-    /**
-     * Number by which the core knows it.
-     *
-     * @return node key
-     */
+    /** Returns the node key. */
     long key();
 
-    /**
-     * Name for people.
-     *
-     * @return such as {@code n1}
-     */
+    /** Returns the display name, such as {@code n1}. */
     String name();
 
-    /**
-     * What its replica was told about itself and its group.
-     *
-     * @return of the last run if it does not run
-     */
+    /** Returns the replica settings of the latest incarnation. */
     ReplicaConfig config();
 
     /**
@@ -36,18 +24,10 @@ public interface NodeView {
      */
     boolean running();
 
-    /**
-     * Counts its starts.
-     *
-     * @return 1 in the first run
-     */
+    /** Returns the number of starts so far. */
     int incarnation();
 
-    /**
-     * State of the replica after its latest step.
-     *
-     * @return of the last run if it does not run
-     */
+    /** Returns the state after the latest step, even if the node is down. */
     Status status();
 
     /**
@@ -57,19 +37,11 @@ public interface NodeView {
      */
     Status before();
 
-    /**
-     * What its latest step was given, or the one that it is taking.
-     *
-     * @return null before the first step of a run
-     */
+    /** Returns the input of the current or latest step, or null before the first step. */
     @Nullable
     Input given();
 
-    /**
-     * What it asked its storage to keep.
-     *
-     * @return the same object for all its runs
-     */
+    /** Returns the journal of storage writes, which is shared by all incarnations. */
     Journal journal();
 
     /**

@@ -11,12 +11,7 @@ public final class NothingRetained implements Invariant {
     private final long calls;
     private final long bytes;
 
-    /**
-     * Knows how much may be under way.
-     *
-     * @param calls how many calls of one node
-     * @param bytes how many bytes of them
-     */
+    /** Creates a checker with limits on the pending calls and bytes of one node. */
     public NothingRetained(long calls, long bytes) {
         this.calls = calls;
         this.bytes = bytes;
@@ -27,22 +22,12 @@ public final class NothingRetained implements Invariant {
         return "L7";
     }
 
-    /**
-     * Callers are at work.
-     *
-     * @param node name for the message
-     * @param metrics what the node shows
-     */
+    /** Checks that a node's gauges are within the limits under load. */
     public void bounded(String node, Map<String, Long> metrics) {
         demand(node, metrics, calls, bytes);
     }
 
-    /**
-     * Nobody calls any more.
-     *
-     * @param node name for the message
-     * @param metrics what the node shows
-     */
+    /** Checks that a node's gauges are 0 after the load has stopped. */
     public void idle(String node, Map<String, Long> metrics) {
         demand(node, metrics, 0, 0);
     }

@@ -14,7 +14,7 @@ public final class OneOrder implements Invariant {
     /** Seed 4002492 has 15,890 operations of one key, 32 of unknown outcome: that takes 24 million steps. */
     private static final long STEPS_MAX = 5 * Linearizability.STEPS_MAX;
 
-    /** Knows nothing. */
+    /** Creates the checker. */
     public OneOrder() {}
 
     @Override
@@ -23,10 +23,10 @@ public final class OneOrder implements Invariant {
     }
 
     /**
-     * Judges what callers of keys have seen.
+     * Checks that a key-value history is linearizable.
      *
      * @param history for the model {@link Models#keyValue}
-     * @return how hard it was
+     * @return the verdict, with search statistics
      * @throws InvariantViolation if no order explains it, or none was found in time
      */
     public Verdict.Linearizable judge(History history) {

@@ -12,6 +12,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface Only {
-    /** Kinds of inputs, messages and writes of the core; a step that a message leads to is of the kind of that. */
+    /** The input, message and write types of interest. A step caused by a message has the message's type. */
     Class<?>[] value();
 }

@@ -13,14 +13,10 @@ final class PerNode<T> {
     private final Supplier<T> initial;
     private long[] keys = new long[0];
     private Object[] values = new Object[0];
-    // steps are told whole, so the next look is mostly about the same node
+    // Caches the last position, because consecutive lookups usually concern the same node.
     private int latest;
 
-    /**
-     * Nothing for nobody.
-     *
-     * @param initial what a node has before anything is set
-     */
+    /** Creates a map that initializes each node's value from the supplier. */
     PerNode(Supplier<T> initial) {
         this.initial = initial;
     }
@@ -31,7 +27,7 @@ final class PerNode<T> {
         return (T) values[place];
     }
 
-    /** Gives a node what it had at first. */
+    /** Resets a node's value and returns the new one. */
     T reset(NodeView node) {
         T fresh = initial.get();
         int place = place(node.key());

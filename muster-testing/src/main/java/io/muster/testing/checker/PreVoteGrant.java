@@ -14,9 +14,9 @@ import io.muster.raft.Status;
 final class PreVoteGrant extends Checker {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    /** What a voter has heard in its present life. */
+    /** The state of a voter's current incarnation. */
     private static final class Voter {
-        // whether the question with that candidate and round was one to grant, at any of its arrivals
+        // By candidate and round: whether any delivery of that request could legally be granted.
         private final Recent<Boolean> grantable = new Recent<>();
         private long now;
         private long contact = NEVER;

@@ -29,7 +29,7 @@ final class PreVoteHarmless extends Checker {
         if (after.term() == before.term() && after.votedFor() == before.votedFor()) {
             return;
         }
-        // a start, or whoever has fetched a snapshot, can find a later term there than in the log, and writes that down
+        // A start or a fetched snapshot may reveal a later term, which is then saved.
         long known = given instanceof Input.SnapshotFetched(SnapshotMark mark)
                 ? mark.last().term()
                 : node.status().term();

@@ -45,7 +45,7 @@ final class QuorumIntersection extends Checker {
                     id(), leader.name() + " goes from " + old + " to " + now + " at " + entry.id() + " in one step");
         }
         long commit = leader.status().commit();
-        // the commit that lets it end a change may belong to the very step
+        // The commit that allows it to leave joint consensus may happen in this same step.
         boolean own = leader.journal().issued().termAt(commit) == entry.term() || old.joint();
         if (!own) {
             throw new InvariantViolation(

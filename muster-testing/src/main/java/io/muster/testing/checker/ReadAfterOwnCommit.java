@@ -24,7 +24,7 @@ final class ReadAfterOwnCommit extends Checker {
     @Override
     @Only(Message.ReadIndexReply.class)
     public void sending(NodeView node, Message message) {
-        // after its leadership it may have given up its entries, before the last answer of it left
+        // A former leader may have truncated its entries before its last reply is sent.
         if (message instanceof Message.ReadIndexReply reply
                 && reply.granted()
                 && node.status().role() == Role.LEADER

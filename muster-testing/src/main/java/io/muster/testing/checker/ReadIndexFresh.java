@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * after the read arrived. Heartbeat replies are not considered.
  */
 final class ReadIndexFresh extends Checker {
-    /** A question to the quorum. */
+    /** A pending read index request. */
     private static final class Question {
         private final long committed;
         private final boolean byLease;
-        // rounds that had left the leader when the read came to it, in the term of that leader
+        // The leader's term and last sent round when the read arrived.
         private long term;
         private long begun;
         private @Nullable Electorate electorate;
@@ -46,7 +46,7 @@ final class ReadIndexFresh extends Checker {
     private static final class Rounds {
         private long term;
         private long left;
-        // parallel, in the order in which they were heard first: a search boxes no key as a map would
+        // Parallel arrays, which avoid the boxing of a map.
         private long[] listeners = new long[4];
         private long[] heard = new long[4];
         private int count;
@@ -181,14 +181,14 @@ final class ReadIndexFresh extends Checker {
     private void confirmed(NodeView leader, long read, long term) {
         Question question = question(leader, read);
         if (question.byLease) {
-            // RD4 knows whether the leader may answer so; what it answers is judged all the same
+            // RD4 checks whether a lease read is allowed. Its index is still checked.
             return;
         }
         Rounds rounds = of(leader);
         Electorate electorate = leader.status().membership().electorate();
         LongPredicate heard =
                 voter -> voter == leader.key() || (rounds.term == term && rounds.heardLater(voter, question.begun));
-        // the voters at the time of the question may answer it as well: whoever leads by the vote of others came later
+        // A quorum of the voters at the time of the request also suffices: a leader elected by newer voters came later.
         boolean fresh =
                 electorate.decidedBy(heard) || (question.electorate != null && question.electorate.decidedBy(heard));
         if (question.term != term || !fresh) {

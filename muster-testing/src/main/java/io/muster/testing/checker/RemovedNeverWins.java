@@ -27,9 +27,8 @@ final class RemovedNeverWins extends Checker {
     @Override
     public void turned(NodeView node) {
         boolean elected = node.status().role() == Role.LEADER && node.before().role() != Role.LEADER;
-        // whoever is on its way in may win by the newer configuration that its voters hold as well, and whoever is on
-        // its
-        // way out until it knows that this is committed (thesis, section 4.2.2)
+        // A joining node may win under a newer configuration. A departing node may win until it knows that its removal
+        // is committed (Raft thesis, section 4.2.2).
         boolean back = node.status().membershipIndex() > index
                 && node.status().membership().electorate().contains(node.key());
         boolean knows = node.before().commit() >= index;

@@ -9,12 +9,7 @@ public final class SteadyProgress implements Invariant {
     private long since;
     private long amount;
 
-    /**
-     * Begins to watch.
-     *
-     * @param now simulated time
-     * @param amount anything that rises with what is achieved
-     */
+    /** Starts watching a progress counter at the given simulated time. */
     public SteadyProgress(long now, long amount) {
         this.since = now;
         this.amount = amount;
@@ -25,12 +20,7 @@ public final class SteadyProgress implements Invariant {
         return "L9";
     }
 
-    /**
-     * Looks again.
-     *
-     * @param now simulated time
-     * @param achieved the same measure as before
-     */
+    /** Fails if the progress counter has not changed for too long. */
     public void look(long now, long achieved) {
         if (achieved != amount) {
             amount = achieved;

@@ -28,7 +28,7 @@ final class TransferToComplete extends Checker {
         }
         Ledger log = leader.journal().issued();
         for (NodeView node : nodes) {
-            // a later leader may have cut what it had acknowledged, and it will not listen to this one
+            // A later leader may have truncated the target's log. The target then ignores this message.
             boolean cut = node.journal().durableState().term() > now.term()
                     && node.journal().gaveUp(log, now.last().index());
             if (node.key() == now.to()

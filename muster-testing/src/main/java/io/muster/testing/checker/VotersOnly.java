@@ -19,7 +19,8 @@ final class VotersOnly extends Checker {
         boolean stands = role == Role.CANDIDATE || role == Role.LEADER;
         if (stands
                 && role != node.before().role()
-                // until it knows that it has lost its vote for good, the others may need it (thesis, section 4.2.2)
+                // An outgoing voter may campaign until it knows that its removal is committed (Raft thesis, section
+                // 4.2.2).
                 && node.before().membershipIndex() <= node.before().commit()
                 && !node.before().membership().electorate().contains(node.key())) {
             throw new InvariantViolation(

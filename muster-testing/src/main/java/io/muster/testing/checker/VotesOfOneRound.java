@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * round of its campaign. A reply must not change the role of a node that is not a candidate.
  */
 final class VotesOfOneRound extends Checker {
-    /** One round of questions and who has granted it. */
+    /** An election round and the voters that granted it. */
     private static final class Round {
         private long term;
         private long number = -1;
@@ -107,7 +107,7 @@ final class VotesOfOneRound extends Checker {
 
     private void campaigned(NodeView node) {
         Round round = of(node).pre;
-        // the leader may have asked for it, so that no pre-vote goes before it
+        // A leadership transfer skips the pre-vote.
         boolean asked = node.given() instanceof Input.Received(Message.TimeoutNow now);
         if (!asked && !round.won(node.before().membership().electorate(), node.key())) {
             throw new InvariantViolation(

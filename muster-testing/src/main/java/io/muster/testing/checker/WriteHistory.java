@@ -24,7 +24,7 @@ final class WriteHistory {
      * What a write did.
      *
      * @param index position of its entry
-     * @param client who asked for it, -1 if nobody did
+     * @param client the issuing client, or -1 if there is none
      * @param key what it changed
      * @param serial number of the write
      * @param sets false if it removed the key

@@ -61,7 +61,7 @@ final class Application {
                 .addBeanClasses(beans.classes().toArray(Class<?>[]::new));
     }
 
-    /** Weld if it is there: Helidon brings it, and a starter of its own that starts one container in a process. */
+    /** Prefers Weld, because Helidon's own initializer allows only one container per process. */
     private static SeContainerInitializer container(ClassLoader loader) {
         try {
             Class<?> weld = Class.forName(WELD, true, loader);
@@ -81,7 +81,7 @@ final class Application {
         BeanManager manager = container.getBeanManager();
         Bean<?> bean = manager.resolve(manager.getBeans(type));
         if (bean != null && bean.getScope() == ApplicationScoped.class) {
-            // a reference is a proxy: its bean would be made by the first call, in the configuration of the test
+            // Instantiate the bean now. Its proxy would otherwise do so lazily, under the test's configuration.
             within(loader, () -> made(manager, bean));
         }
         return within(loader, found::get);

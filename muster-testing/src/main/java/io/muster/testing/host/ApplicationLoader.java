@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class ApplicationLoader extends ClassLoader {
     private static final String EXTENSIONS = "META-INF/services/jakarta.enterprise.inject.spi.Extension";
 
-    /** All but the one that injects configuration: even fault tolerance asks for the metrics of the server. */
+    /** Matches all Helidon extensions except configuration. Even fault tolerance depends on the server's metrics. */
     private static final Pattern OF_SERVER =
             Pattern.compile("^\\s*io\\.helidon\\.microprofile\\.(?!config\\.)", Pattern.MULTILINE);
 

@@ -31,23 +31,16 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         classes = List.copyOf(classes);
     }
 
-    /**
-     * The classes that somebody has named.
-     *
-     * @param classes all of them; none to let the container look
-     * @return the application
-     */
+    /** Returns exactly the given classes, or enables discovery if there are none. */
     public static Beans named(List<Class<?>> classes) {
         return new Beans(classes.isEmpty(), classes);
     }
 
     /**
-     * What the container finds, and the beans of a test that it would not find, since tests rarely have a
-     * {@code beans.xml}: those that stand in the test, and those that its methods ask for.
+     * Enables discovery and adds the beans that a test declares or requests, since tests rarely have a {@code
+     * beans.xml}.
      *
-     * @param test its class
-     * @param asked stands at the parameters that are beans
-     * @return the application
+     * @param asked the annotation that marks bean parameters
      */
     public static Beans of(Class<?> test, Class<? extends Annotation> asked) {
         Set<Class<?>> seen = new LinkedHashSet<>();
@@ -72,7 +65,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         return new Beans(true, new ArrayList<>(seen));
     }
 
-    /** Whether a key may be about this application: one of a replicated bean that is left out would be a mistake. */
+    /** Returns whether a key applies to this application. A key for an omitted bean would be rejected. */
     boolean configures(String key) {
         // Simulated nodes have no sockets, and the credential files of production need not exist here.
         if (key.matches("(%[^.]+\\.)?muster\\.(auth|tls)\\..*")) {
@@ -99,7 +92,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         return type.getSimpleName();
     }
 
-    /** By the annotations that define a bean (CDI 4.0, section 2.5.1). */
+    /** Returns whether a class has a bean-defining annotation (CDI 4.0, section 2.5.1). */
     private static boolean isBean(Class<?> type) {
         if (type.isInterface() || !Modifier.isStatic(type.getModifiers())) {
             return false;
@@ -115,7 +108,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         return false;
     }
 
-    /** Whether the directory or jar of a class is one in which a container looks. */
+    /** Returns whether a class is in a bean archive. */
     private static boolean isFound(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         String path = type.getName().replace('.', '/') + ".class";

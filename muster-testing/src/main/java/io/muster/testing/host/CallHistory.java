@@ -70,7 +70,7 @@ final class CallHistory {
         this.witness = witness;
     }
 
-    /** A write begins. One that repeats a call by its id or key began with that call. */
+    /** Records the start of a write. A retry with the same id or key keeps the original start time. */
     Call write(String node, String what, byte[] command, WriteOptions options) {
         long called = ++now;
         if (options.idempotencyKey() != null) {
@@ -102,7 +102,7 @@ final class CallHistory {
         }
     }
 
-    /** A read has ended, which saw all entries up to one. */
+    /** Records the end of a read that saw the log up to a position. */
     void ended(Call call, long position) {
         call.returned = ++now;
         call.index = position;
@@ -165,7 +165,7 @@ final class CallHistory {
         return null;
     }
 
-    /** Walks through time: what somebody was told of, everybody who calls later must see. */
+    /** Checks real-time order: a call must see every entry that was returned before it began. */
     private @Nullable String disorder() {
         TreeMap<Long, Call> events = new TreeMap<>();
         for (Call call : calls) {

@@ -23,7 +23,7 @@ final class GroupWitness {
                     + " @Deterministic Clock or RandomGenerator, or take an ApplyContext; keep order in a TreeMap or a"
                     + " LinkedHashMap";
 
-    /** Enough for every method that a test calls, and a fraction of a second at most. */
+    /** Number of entries that get a real-time delay: enough to cover a test's methods, but under a second in total. */
     private static final int TIMED_MAX = 200;
 
     private final String name;
@@ -38,8 +38,8 @@ final class GroupWitness {
     /**
      * One command on one replica.
      *
-     * @param life which replica, and which of its lives
-     * @param call the command for people
+     * @param incarnation the replica and its incarnation
+     * @param call a description of the command
      * @param command its bytes
      * @param id id of the call
      * @param result its encoded result
@@ -47,13 +47,18 @@ final class GroupWitness {
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by hand
     record Step(
-            String life, String call, byte[] command, CommandId id, byte[] result, SortedMap<String, Long> digests) {}
+            String incarnation,
+            String call,
+            byte[] command,
+            CommandId id,
+            byte[] result,
+            SortedMap<String, Long> digests) {}
 
     GroupWitness(String name) {
         this.name = name;
     }
 
-    /** What was found first; null if nothing was. */
+    /** Returns the first violation, or null. */
     @Nullable
     InvariantViolation found() {
         return found;
@@ -70,10 +75,7 @@ final class GroupWitness {
         return executed.containsKey(id);
     }
 
-    /**
-     * Waits until a command that looks at the clock sees another millisecond than on the replica before: they are only
-     * microseconds apart here, and would mostly agree.
-     */
+    /** Waits for the next real millisecond, so that a command that reads the clock diverges between replicas. */
     void letTimePass(long index) {
         Long first = timed.get(index);
         while (first != null && System.currentTimeMillis() <= first) {
@@ -95,7 +97,7 @@ final class GroupWitness {
      * @param index index of this one
      * @param part its position within the entry, from 0
      * @param step what came of it
-     * @throws InvariantViolation if another replica, or another life of this one, has come to something else
+     * @throws InvariantViolation if another replica or incarnation computed something different
      */
     void applied(long before, long index, int part, Step step) {
         if (part > 0) {
@@ -114,7 +116,7 @@ final class GroupWitness {
         if (!Objects.equals(steps.higherKey(before), index)) {
             throw violation(
                     "S5",
-                    step.life + " applied entry " + index + " after entry " + before + " and skipped entry "
+                    step.incarnation + " applied entry " + index + " after entry " + before + " and skipped entry "
                             + steps.higherKey(before) + ", which another replica has applied");
         }
         Long earlier = executed.putIfAbsent(step.id, index);
@@ -128,7 +130,7 @@ final class GroupWitness {
      *
      * @throws InvariantViolation if it is not the state that was computed there
      */
-    void loaded(long index, String life, SortedMap<String, Long> digests) {
+    void loaded(long index, String incarnation, SortedMap<String, Long> digests) {
         List<Step> parts = laterParts.get(index);
         Step first = parts == null ? steps.get(index) : parts.getLast();
         if (first == null) {
@@ -138,9 +140,9 @@ final class GroupWitness {
             if (!digest.equals(digests.get(bean))) {
                 throw violation(
                         "S20",
-                        "the state of bean " + bean + " that " + life
+                        "the state of bean " + bean + " that " + incarnation
                                 + " restored from a snapshot differs from that on "
-                                + first.life + " at entry " + index + " of group " + name
+                                + first.incarnation + " at entry " + index + " of group " + name
                                 + ". Restoring must recover all state that was saved");
             }
         });
@@ -149,19 +151,21 @@ final class GroupWitness {
     private void compare(long index, Step first, Step step) {
         String where = "the replicas of group " + name + " differ at entry " + index + ", " + step.call + ": ";
         if (!Arrays.equals(first.command, step.command)) {
-            throw violation("S5", where + first.life + " holds a different command there, " + first.call);
+            throw violation("S5", where + first.incarnation + " holds a different command there, " + first.call);
         }
         for (Map.Entry<String, Long> part : first.digests.entrySet()) {
             if (!part.getValue().equals(step.digests.get(part.getKey()))) {
                 throw violation(
                         "S20",
-                        where + "the state of bean " + part.getKey() + " on " + first.life + " differs from that on "
-                                + step.life + ADVICE);
+                        where + "the state of bean " + part.getKey() + " on " + first.incarnation
+                                + " differs from that on " + step.incarnation + ADVICE);
             }
         }
         if (!Arrays.equals(first.result, step.result)) {
             throw violation(
-                    "S20", where + "its result on " + first.life + " differs from that on " + step.life + ADVICE);
+                    "S20",
+                    where + "its result on " + first.incarnation + " differs from that on " + step.incarnation
+                            + ADVICE);
         }
     }
 

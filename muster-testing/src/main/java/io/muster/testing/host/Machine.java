@@ -21,10 +21,10 @@ public final class Machine {
     private final Map<String, String> keys;
     private @Nullable Application application;
     private @Nullable WatchedNode watched;
-    private int lives;
+    private int starts;
 
     /**
-     * A machine that is switched off.
+     * Creates a machine that is not running yet.
      *
      * @param world the simulation
      * @param index which node of it
@@ -40,11 +40,7 @@ public final class Machine {
         this.keys = MachineKeys.of(world, node, keys);
     }
 
-    /**
-     * The simulated machine.
-     *
-     * @return the same for all lives of the application
-     */
+    /** Returns the simulated node, which outlasts restarts of the application. */
     public SimNode node() {
         return node;
     }
@@ -54,17 +50,11 @@ public final class Machine {
         if (application != null) {
             throw new IllegalStateException(node.name() + " is already running");
         }
-        lives++;
+        starts++;
         application = Application.boot(this, beans, keys);
     }
 
-    /**
-     * A bean of the application.
-     *
-     * @param <T> its type
-     * @param type class or interface
-     * @return a reference, good until this life of the application ends
-     */
+    /** Returns a bean reference that is valid until the application stops. */
     public <T> T bean(Class<T> type) {
         Application running = application;
         if (running == null) {
@@ -73,9 +63,7 @@ public final class Machine {
         return running.bean(type);
     }
 
-    /**
-     * Takes the power away. What was not forced to the disk is kept, lost or torn, write by write, as the seed says.
-     */
+    /** Cuts the power. The seed decides whether each unsynced write is kept, lost or torn. */
     public void crash() {
         node.crash(SimDisk.Loss.RANDOM);
         WatchedNode victim = watched;
@@ -85,7 +73,7 @@ public final class Machine {
         close();
     }
 
-    /** Stops the application in order; what is left of one that has crashed just goes. */
+    /** Stops the application gracefully, or discards it after a crash. */
     public void close() {
         Application ended = application;
         if (ended != null) {
@@ -105,11 +93,11 @@ public final class Machine {
 
     /** Called back by the container of the application, through its factory. */
     RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema) {
-        String life = lives == 1 ? node.name() : node.name() + " (start " + lives + ")";
+        String incarnation = starts == 1 ? node.name() : node.name() + " (start " + starts + ")";
         Map<String, WatchedHandler> replicas = new LinkedHashMap<>();
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         groups.forEach((name, handler) -> {
-            WatchedHandler one = new WatchedHandler(handler, life, witness.group(name), world.scheduler());
+            WatchedHandler one = new WatchedHandler(handler, incarnation, witness.group(name), world.scheduler());
             replicas.put(name, one);
             handlers.put(name, one);
         });

@@ -17,7 +17,7 @@ final class MachineKeys {
         // disks are memory here, and a node keeps several segments
         keys.put("muster.limits.command-size", "256KiB");
         keys.put("muster.log.segment-size", "2MiB");
-        // above the files, which are those of production; a test may say otherwise
+        // These override the production configuration files. A test may override them in turn.
         keys.put("muster.role", "voter");
         keys.put("muster.bootstrap.expect", "");
         keys.put("muster.bootstrap.join", "auto");
@@ -34,14 +34,14 @@ final class MachineKeys {
         keys.put("muster.workflow.engine", "muster");
         keys.put("muster.temporal.target", "");
         keys.put("muster.data.dir", "/simulated/" + node.name());
-        keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
+        keys.put("muster.autopilot.repair", "false");
         keys.put("muster.peers", peers(world.nodes()));
         return keys;
     }
 
     static String peers(List<SimNode> nodes) {
         if (nodes.size() == 1) {
-            // alone by default, and a peer list would have to name others
+            // A single node needs no peer list.
             return "";
         }
         return String.join(

@@ -33,12 +33,8 @@ public final class Settings implements AutoCloseable {
     }
 
     /**
-     * For code that the test itself runs, before it has got to any application: a bean that is made by a call of the
-     * test, say. The thread of the test has a class loader of its own until then, since the common one belongs to
-     * everybody.
-     *
-     * @param keys what the test says
-     * @return in force until it is closed
+     * Installs a configuration, until closed, for code that the test runs outside any application. The test thread gets
+     * its own class loader meanwhile, because the common loader is shared.
      */
     public static Settings ofTest(Map<String, String> keys) {
         Thread test = Thread.currentThread();
@@ -50,11 +46,11 @@ public final class Settings implements AutoCloseable {
     }
 
     /**
-     * Puts it in force.
+     * Registers a configuration for a class loader.
      *
      * @param loader whose configuration it is
      * @param common where the files are
-     * @param keys count more than the files
+     * @param keys values that override the files
      * @param applies which keys of the files have a meaning for the application
      */
     static Settings of(ClassLoader loader, ClassLoader common, Map<String, String> keys, Predicate<String> applies) {
@@ -76,7 +72,7 @@ public final class Settings implements AutoCloseable {
         return config;
     }
 
-    /** All of them, as in production: those of the tests come first on the class path, and count more. */
+    /** Reads all configuration files. Test resources come first on the class path and take precedence. */
     private static Map<String, String> files(ClassLoader loader) {
         Map<String, String> values = new TreeMap<>();
         try {

@@ -36,7 +36,7 @@ public final class SimNodeFactory implements NodeFactory {
         RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema);
     }
 
-    /** Nodes that this thread starts meanwhile run on a machine. */
+    /** Runs {@code boot}, placing any node that this thread starts on the simulated machine. */
     static <T> T on(Starter machine, Supplier<T> boot) {
         Starter outer = MACHINE.get();
         MACHINE.set(machine);
@@ -76,7 +76,7 @@ public final class SimNodeFactory implements NodeFactory {
             Storage storage,
             PeerExtensions peers) {
         Starter machine = MACHINE.get();
-        // a simulated disk stands in for whatever the application brings: it alone can lose and tear writes by seed
+        // A simulated disk replaces any custom storage, because only it can lose and tear writes reproducibly.
         return machine == null
                 ? production.start(config, groups, kinds, schema, storage, peers)
                 : machine.start(config, groups, schema);

@@ -66,7 +66,7 @@ final class WatchedGroup implements Group {
         return history.write(node, replica.describe(command), command, options);
     }
 
-    /** The process has died, and only here its callers live on. */
+    /** Fails the open calls after a crash. Unlike in production, their callers are still waiting. */
     void crashed() {
         List.copyOf(open.values())
                 .forEach(call -> call.completeExceptionally(
@@ -85,7 +85,7 @@ final class WatchedGroup implements Group {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller waits for the very future of the node
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the original future
     public CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options) {
         CallHistory.Call call = begin(command, options);
         CompletableFuture<CommandResult> answer = group.submit(command, options);

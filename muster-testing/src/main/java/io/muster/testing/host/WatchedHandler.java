@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchedHandler implements CommandHandler {
     private final CommandHandler replica;
-    private final String life;
+    private final String incarnation;
     private final GroupWitness witness;
     private final SimScheduler scheduler;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -29,9 +29,9 @@ final class WatchedHandler implements CommandHandler {
     // The position of the last command within its entry; above 0 only in a bulk write.
     private int part;
 
-    WatchedHandler(CommandHandler replica, String life, GroupWitness witness, SimScheduler scheduler) {
+    WatchedHandler(CommandHandler replica, String incarnation, GroupWitness witness, SimScheduler scheduler) {
         this.replica = replica;
-        this.life = life;
+        this.incarnation = incarnation;
         this.witness = witness;
         this.scheduler = scheduler;
     }
@@ -58,7 +58,7 @@ final class WatchedHandler implements CommandHandler {
                     position,
                     part,
                     new GroupWitness.Step(
-                            life,
+                            incarnation,
                             replica.describe(given),
                             given,
                             context.commandId(),
@@ -71,7 +71,7 @@ final class WatchedHandler implements CommandHandler {
         return result;
     }
 
-    /** Applies of all replicas share the thread of the test, and each belongs to its application. */
+    /** Applies a command under the application's class loader, since all replicas share the test thread. */
     private byte[] within(byte[] command, ApplyContext context) {
         Thread thread = Thread.currentThread();
         ClassLoader outer = thread.getContextClassLoader();
@@ -79,12 +79,12 @@ final class WatchedHandler implements CommandHandler {
         try {
             return replica.apply(command, context);
         } catch (CommandRejectedException e) {
-            // an answer like any other
+            // This exception is a regular result of the command.
             throw e;
         } catch (RuntimeException | Error e) {
-            // the replica stops at it, and a cluster that goes on with the others would hide that
+            // The replica halts. Fail the test, since the remaining replicas would hide that.
             scheduler.fail(new InvariantViolation(
-                    "S20", life + " halted at " + replica.describe(command) + ", which threw " + e));
+                    "S20", incarnation + " halted at " + replica.describe(command) + ", which threw " + e));
             throw e;
         } finally {
             thread.setContextClassLoader(outer);
@@ -99,7 +99,7 @@ final class WatchedHandler implements CommandHandler {
         try {
             replica.batchApplied(first, last, term);
         } catch (RuntimeException | Error e) {
-            scheduler.fail(new InvariantViolation("S20", life + " halted in its batch hook, which threw " + e));
+            scheduler.fail(new InvariantViolation("S20", incarnation + " halted in its batch hook, which threw " + e));
             throw e;
         } finally {
             thread.setContextClassLoader(outer);
@@ -181,7 +181,7 @@ final class WatchedHandler implements CommandHandler {
         position = new DataInputStream(in).readLong();
         replica.load(in);
         try {
-            witness.loaded(position, life, replica.digests());
+            witness.loaded(position, incarnation, replica.digests());
         } catch (InvariantViolation found) {
             scheduler.fail(found);
         }
@@ -193,7 +193,7 @@ final class WatchedHandler implements CommandHandler {
         return frozen == null ? null : writer(frozen);
     }
 
-    /** The position first: the next command after a load must be the one that follows it. */
+    /** Prefixes the snapshot with the position, so that the next command after a load can be checked. */
     private StateWriter writer(StateWriter ofReplica) {
         long now = position;
         return out -> {

@@ -110,7 +110,6 @@ final class WatchedNode implements RunningNode {
         return node.telemetry();
     }
 
-    /** Stops in order, unless the machine has crashed meanwhile: then there is nobody left to stop. */
     @Override
     public void prepareToClose() {
         node.prepareToClose();

@@ -11,7 +11,7 @@ public final class Witness {
     private final Map<String, GroupWitness> groups = new TreeMap<>();
     private final Map<String, CallHistory> histories = new TreeMap<>();
 
-    /** Has seen nothing. */
+    /** Creates an observer with no recorded calls. */
     public Witness() {}
 
     GroupWitness group(String name) {
@@ -22,11 +22,7 @@ public final class Witness {
         return histories.computeIfAbsent(name, group -> new CallHistory(group(group)));
     }
 
-    /**
-     * What the replicas disagree on.
-     *
-     * @return what was found first, null if they agree
-     */
+    /** Returns the first divergence between replicas, or null. */
     public @Nullable InvariantViolation disagreement() {
         return groups.values().stream()
                 .map(GroupWitness::found)
@@ -36,9 +32,8 @@ public final class Witness {
     }
 
     /**
-     * Whether one order explains all calls.
+     * Returns a description of a linearizability violation, or null.
      *
-     * @return what contradicts that, null if nothing does
      * @throws IllegalStateException if no call was answered: there is nothing to check
      */
     public @Nullable String contradiction() {

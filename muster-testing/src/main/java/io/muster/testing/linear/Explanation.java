@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes a linearizability violation with as few operations as possible. */
 final class Explanation {
-    /** Most states at the place of the violation that are told apart. */
+    /** Maximum number of distinct states recorded at the point of a violation. */
     static final int STATES_MAX = 8;
 
     private static final int PREFIX_SHOWN = 8;
@@ -36,7 +36,7 @@ final class Explanation {
         misfits = misfits(all);
     }
 
-    /** The stopper, and whatever else was called before its return and has an answer, but no place. */
+    /** Returns the blocking operation, and the unordered completed operations that began before it returned. */
     private List<Operation> misfits(List<Operation> all) {
         List<Operation> rest = new ArrayList<>(List.of(stopper));
         // by identity: two operations may be equal, and each has its own place

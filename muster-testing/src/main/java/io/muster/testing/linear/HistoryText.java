@@ -14,7 +14,7 @@ final class HistoryText {
     /** Process, both times, verb, key, arrow, outcome. */
     private static final int WORDS_MIN = 7;
 
-    /** A word of a line: quoted ones are always text, bare ones may mean something. */
+    /** A token of a line. Only an unquoted token can be a keyword. */
     private record Word(String text, boolean bare) {
         boolean is(String mark) {
             return bare && text.equals(mark);
@@ -52,7 +52,7 @@ final class HistoryText {
         return text.toString();
     }
 
-    /** An answer as it stands in a line. */
+    /** Formats a result. */
     static String value(@Nullable String value) {
         return value == null ? NIL : word(value);
     }

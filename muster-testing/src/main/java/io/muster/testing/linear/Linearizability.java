@@ -97,7 +97,7 @@ public final class Linearizability {
         };
     }
 
-    /** Failed operations that must have taken effect, if that explains the history: the usual lie of a system. */
+    /** Returns the operations reported as failed whose taking effect would explain the history. */
     private static <S> List<Operation> culprits(Model<S> model, List<Operation> operations, long stepsMax) {
         List<Operation> forgiven = new ArrayList<>();
         IdentityHashMap<Operation, Operation> failed = new IdentityHashMap<>();

@@ -70,16 +70,10 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
 
     private static final String MORE = "*";
 
-    /**
-     * Where the longest read of a history shows an element: there it was appended, or the history is illegal. Null if
-     * no history is known.
-     */
+    /** The position of each element in the longest read, or null if no history is known. */
     private final @Nullable Map<String, Integer> positions;
 
-    /**
-     * Length of the longest read: whatever it does not show comes after all that it shows. No read shows a longer list,
-     * so all longer lists are one: a single element stands for whatever more they have.
-     */
+    /** Length of the longest read. No read can distinguish longer lists, so they are merged into one state. */
     private final int shown;
 
     ListAppendModel() {

@@ -46,7 +46,7 @@ public final class Models {
         return new ListAppendModel();
     }
 
-    /** What a model says to a verb that it does not know. */
+    /** Returns the exception for an unsupported verb. */
     static IllegalArgumentException unknown(Action action, String verbs) {
         return new IllegalArgumentException(
                 "'" + action + "' is not an operation of this model, which supports: " + verbs);

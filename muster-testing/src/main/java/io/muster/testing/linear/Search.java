@@ -29,11 +29,11 @@ final class Search<S> {
 
     /** How a search ended. */
     enum End {
-        /** There is an order. */
+        /** A linearization exists. */
         FOUND,
-        /** There is none. */
+        /** No linearization exists. */
         NONE,
-        /** It was too much work to know. */
+        /** The budget ran out. */
         GAVE_UP
     }
 
@@ -149,7 +149,7 @@ final class Search<S> {
         return End.FOUND;
     }
 
-    /** Puts a finished operation next in order, if its answer fits and the place was not seen before. */
+    /** Linearizes a completed operation next, if its result matches and the configuration is new. */
     private void tryNext(Node<S> node, int operation) {
         Branch<S> branch = node.current();
         Operation candidate = finished.get(operation);
@@ -202,7 +202,7 @@ final class Search<S> {
         return node.branch < node.branches.size();
     }
 
-    /** Remembers how far it came before it has to turn back. */
+    /** Records the furthest point reached before backtracking. */
     private void note(int event) {
         if (event < front) {
             return;
@@ -253,12 +253,12 @@ final class Search<S> {
         return order;
     }
 
-    /** The operation that could not be passed: with it the history has no order any more, up to its return. */
+    /** Returns the first operation whose return makes the history non-linearizable. */
     Operation stopper() {
         return finished.get(timeline.operation(front));
     }
 
-    /** What the model would have answered to {@link #stopper} wherever it could have stood, as far as was noted. */
+    /** Returns the model's results for {@link #stopper} in the recorded candidate states. */
     List<@Nullable String> expected() {
         List<@Nullable String> answers = new ArrayList<>();
         for (S state : frontStates) {

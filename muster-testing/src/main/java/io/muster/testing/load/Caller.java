@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client for hand-written scenarios. Each call goes to the first group of the node that the test names. */
 public final class Caller {
-    /** How long a call has if the script says nothing else. */
+    /** The default timeout of a call. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ClientOracle oracle;
@@ -28,10 +28,10 @@ public final class Caller {
     private long lastSerial;
 
     /**
-     * A caller that has not called yet.
+     * Creates a caller.
      *
-     * @param oracle judges what it sees
-     * @param recorder writes down what it does
+     * @param oracle checks its results
+     * @param recorder records its history
      * @param number unique in the simulation
      */
     public Caller(ClientOracle oracle, Recorder recorder, int number) {
@@ -61,12 +61,7 @@ public final class Caller {
             this.timeout = timeout;
         }
 
-        /**
-         * Sends it, for the first time or again under the same command id.
-         *
-         * @param node where
-         * @return this write
-         */
+        /** Sends this write to a node and returns it. A retry uses the same command id. */
         public Write send(SimNode node) {
             node.call(running -> {
                 Group group = running.group(MusterNode.DEFAULT_GROUP);
@@ -113,11 +108,7 @@ public final class Caller {
             return known == null ? null : known.outcome();
         }
 
-        /**
-         * What its latest failed attempt was told.
-         *
-         * @return null if none has failed
-         */
+        /** Returns the exception of the latest failed attempt, or null. */
         public @Nullable MusterException failure() {
             return failure;
         }
@@ -131,11 +122,7 @@ public final class Caller {
             return answers;
         }
 
-        /**
-         * What it writes.
-         *
-         * @return the value that the key gets
-         */
+        /** Returns the value written. */
         public long value() {
             return serial;
         }
@@ -153,11 +140,7 @@ public final class Caller {
             this.recorded = recorded;
         }
 
-        /**
-         * Whether it saw something.
-         *
-         * @return true once it was answered
-         */
+        /** Returns whether the read was answered. */
         public boolean answered() {
             return answered;
         }
@@ -171,11 +154,7 @@ public final class Caller {
             return refused;
         }
 
-        /**
-         * What it saw.
-         *
-         * @return 0 if the key was absent
-         */
+        /** Returns the value read, or 0 if the key was absent. */
         public long value() {
             return value;
         }
@@ -191,70 +170,36 @@ public final class Caller {
         throw new IllegalStateException("a call failed with an unexpected exception", cause);
     }
 
-    /**
-     * Writes a new value.
-     *
-     * @param node where
-     * @param key what
-     * @return the call
-     */
+    /** Starts a write of a new value through a node. */
     public Write write(SimNode node, int key) {
         return write(node, key, TIMEOUT);
     }
 
-    /**
-     * Writes a new value.
-     *
-     * @param node where
-     * @param key what
-     * @param timeout deadline of each attempt
-     * @return the call
-     */
+    /** Starts a write of a new value through a node, with a timeout for each attempt. */
     public Write write(SimNode node, int key, Duration timeout) {
         return begun(key, timeout, true).send(node);
     }
 
-    /**
-     * Writes a new value under an id that the node draws by itself; whoever sends the write again uses the id that the
-     * failure has told.
-     *
-     * @param node where
-     * @param key what
-     * @param timeout deadline of each attempt
-     * @return the call
-     */
+    /** Starts a write whose command id the node assigns. A retry uses the id reported by the failure. */
     public Write writeUnnamed(SimNode node, int key, Duration timeout) {
         return begun(key, timeout, false).send(node);
     }
 
     private Write begun(int key, Duration timeout, boolean named) {
         long serial = (long) number << 32 | ++lastSerial;
-        // a script may send its calls on different ways at once: their order is its own affair
+        // A scenario may send concurrent writes through different nodes, so their order is not checked.
         oracle.begins(serial, number, key);
         oracle.abandoned(serial);
         Recorder.Call recorded = Requests.begin(recorder, number, true, key, serial);
         return new Write(serial, KeyValue.command(true, key, serial, 0), timeout, named, recorded);
     }
 
-    /**
-     * Reads linearizably.
-     *
-     * @param node where
-     * @param key what
-     * @return the call
-     */
+    /** Starts a linearizable read on a node. */
     public Read read(SimNode node, int key) {
         return read(node, key, Consistency.LINEARIZABLE);
     }
 
-    /**
-     * Reads with a level that promises to be linearizable.
-     *
-     * @param node where
-     * @param key what
-     * @param level LINEARIZABLE or LEASE
-     * @return the call
-     */
+    /** Starts a read on a node at level LINEARIZABLE or LEASE. */
     public Read read(SimNode node, int key, Consistency level) {
         Read read = new Read(recorder.call(number, "get", Integer.toString(key)));
         long demanded = oracle.demanded();

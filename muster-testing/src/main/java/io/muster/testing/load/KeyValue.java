@@ -38,12 +38,7 @@ public final class KeyValue implements SimState {
         this.oracle = oracle;
     }
 
-    /**
-     * Makes models that tell oracles what they do.
-     *
-     * @param oracles one for each group
-     * @return a factory
-     */
+    /** Returns a factory for state machines that report to the oracle of their group. */
     public static SimState.Factory tellingTo(List<ClientOracle> oracles) {
         return (SimNode node, int group) -> new KeyValue(node.view(group), oracles.get(group));
     }

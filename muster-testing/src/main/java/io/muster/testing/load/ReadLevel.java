@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * @param maxMicros bound of a bounded read, else 0
  */
 record ReadLevel(Consistency consistency, long maxMicros) {
-    /** What a write has. */
+    /** The placeholder for a write. */
     static final ReadLevel NONE = new ReadLevel(Consistency.LINEARIZABLE, 0);
 
     /** Clocks of nodes may be a tenth slower than true time. */
@@ -35,7 +35,7 @@ record ReadLevel(Consistency consistency, long maxMicros) {
                 : ReadOptions.of(consistency, timeout);
     }
 
-    /** How old what a bounded read sees may be in true time. */
+    /** Returns the maximum staleness of a bounded read, allowing for clock drift. */
     long oldestMicros() {
         return maxMicros * SLOW_CLOCK_PERCENT / 100;
     }

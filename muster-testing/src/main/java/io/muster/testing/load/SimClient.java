@@ -102,7 +102,7 @@ final class SimClient {
         world.scheduler().after(random.nextLong(200_000), this::next);
     }
 
-    /** Whether it waits for something. */
+    /** Returns whether a call is in progress. */
     boolean busy() {
         return open != null;
     }
@@ -173,7 +173,7 @@ final class SimClient {
             return;
         }
         int attempt = ++call.attempts;
-        // longer each time: else a slow cluster would do nothing but repeat what nobody waits for any more
+        // Back off, or a slow cluster would spend all its time on abandoned attempts.
         long patience = Math.min(
                 attemptMicros << Math.min(6, attempt - 1),
                 call.deadline - world.scheduler().now());
@@ -182,7 +182,7 @@ final class SimClient {
         }
         SimNode node = choose();
         if (node.node() == null || node.still()) {
-            // its process is not there to be called
+            // The node is down.
             call.harmless++;
             again(call, 10_000 + random.nextLong(100_000));
             return;
@@ -193,7 +193,7 @@ final class SimClient {
         } else {
             write(call, attempt, node, timeout);
         }
-        // a node that stops answers nobody
+        // Retry even if the node crashes and never replies.
         again(call, 2 * patience + 100_000);
     }
 
@@ -209,7 +209,7 @@ final class SimClient {
         });
     }
 
-    /** A node that waits to be taken in gives no ids, and refuses the command as well. */
+    /** Returns a new command id, or null if the node awaits admission and would refuse the command anyway. */
     private static @Nullable CommandId drawn(Group at) {
         try {
             return at.newCommand();
@@ -253,7 +253,7 @@ final class SimClient {
             return;
         }
         if (result != null) {
-            // also when it comes late: whatever is said must be true
+            // Late replies are checked too.
             long before = KeyValue.before(result.bytes());
             Requests.told(call.recorded, before);
             oracle.acknowledged(call.serial, result.index(), before);
@@ -318,7 +318,7 @@ final class SimClient {
         }
     }
 
-    /** Each level has promised something else. */
+    /** Checks a read against the guarantee of its consistency level. */
     private void judge(Call call, Seen seen) {
         switch (call.level.consistency()) {
             case LINEARIZABLE, LEASE, SESSION ->

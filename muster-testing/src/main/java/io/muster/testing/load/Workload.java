@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** The set of simulated clients of one simulation. */
 public final class Workload {
     private static final long LOOK_BACK = 10_000_000;
-    /** For how long they call between two pauses. */
+    /** Duration of the load between two idle periods, in microseconds. */
     private static final long SPELL = 1_500_000;
 
     private final SimWorld world;
@@ -28,7 +28,7 @@ public final class Workload {
     private long lastSerial;
     private boolean active = true;
     private boolean pauses = true;
-    private boolean hushed;
+    private boolean suspended;
 
     /**
      * What the callers do.
@@ -39,16 +39,11 @@ public final class Workload {
      * @param padding most bytes that a command has beyond what it needs
      * @param pauseMicros mean pause between two calls of one caller
      * @param allLevels whether they read at every level, or LINEARIZABLE only: then no voter is ever bound
-     * @param idleMicros how long all of them keep still now and then, so that groups fall silent; 0 if they never do
+     * @param idleMicros length of the periodic idle phases that let groups quiesce, or 0 for none
      */
     public record Mix(
             int clients, int keys, int readPercent, int padding, long pauseMicros, boolean allLevels, long idleMicros) {
-        /**
-         * Draws one.
-         *
-         * @param random the choice
-         * @return the mix
-         */
+        /** Returns a random mix. */
         static Mix draw(SplittableRandom random) {
             return new Mix(
                     1 + random.nextInt(8),
@@ -70,23 +65,14 @@ public final class Workload {
     }
 
     /**
-     * Draws how many callers there are and what they do, and begins.
-     *
-     * @param world where they call
-     * @param oracles who judge what they see, one for each group
-     * @param most only so many of them call, and do what they would do among all
+     * Starts a random workload, with one oracle per group. Limiting the callers to {@code most} does not change what
+     * the remaining ones do.
      */
     public Workload(SimWorld world, List<ClientOracle> oracles, int most) {
         this(world, oracles, Mix.draw(world.random()).atMost(most));
     }
 
-    /**
-     * Begins.
-     *
-     * @param world where they call
-     * @param oracles who judge what they see, one for each group
-     * @param mix what the callers do
-     */
+    /** Starts the given workload, with one oracle per group. */
     public Workload(SimWorld world, List<ClientOracle> oracles, Mix mix) {
         this.world = world;
         this.oracles = oracles;
@@ -104,30 +90,26 @@ public final class Workload {
     }
 
     /** No new calls until {@link #steady}. */
-    public void hush() {
-        hushed = true;
+    public void suspend() {
+        suspended = true;
     }
 
-    /** They keep still no more. */
+    /** Resumes the load and disables idle periods. */
     public void steady() {
         pauses = false;
-        hushed = false;
+        suspended = false;
     }
 
-    /** How long nobody calls from now on. */
+    /** Returns the remaining time of the current idle period. */
     long idle(long now) {
-        if (hushed) {
+        if (suspended) {
             return SPELL;
         }
         long at = now % (SPELL + mix.idleMicros);
         return pauses && at >= SPELL ? SPELL + mix.idleMicros - at : 0;
     }
 
-    /**
-     * Whether every call has ended.
-     *
-     * @return false while somebody waits
-     */
+    /** Returns whether all calls have completed. */
     public boolean idle() {
         return clients.stream().noneMatch(SimClient::busy);
     }
@@ -156,11 +138,7 @@ public final class Workload {
         return recorder.history();
     }
 
-    /**
-     * How many call.
-     *
-     * @return at least one
-     */
+    /** Returns the number of callers. */
     public int clients() {
         return mix.clients;
     }
@@ -171,7 +149,7 @@ public final class Workload {
         level.put(now, oracle(group).demanded());
         Long old = level.floorKey(now - LOOK_BACK);
         if (old != null) {
-            // it still stands for all that came before
+            // Keep the newest expired entry, which covers all earlier writes.
             level.headMap(old, false).clear();
         }
     }

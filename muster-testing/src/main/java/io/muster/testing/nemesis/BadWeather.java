@@ -11,7 +11,7 @@ final class BadWeather implements Nemesis {
     private final long delayMax;
     private final boolean ordered;
 
-    /** Draws how bad it gets in this seed. */
+    /** Chooses the maximum severity for this seed. */
     BadWeather(SplittableRandom random) {
         lossMax = random.nextInt(3) == 0 ? 0 : 10 << random.nextInt(5);
         doubleMax = random.nextInt(3) == 0 ? 0 : 20 << random.nextInt(5);

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 public final class Churn {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration HALF_PATIENCE = PATIENCE.dividedBy(2);
-    /** One call has ended before the next is due, so that one that is left out moves no other. */
+    /** Longer than a call's timeout, so that omitting one call does not shift the others. */
     private static final long PAUSE_MICROS_MIN = 2_200_000;
 
     private static final long PAUSE_MICROS_SPREAD = 2_000_000;
@@ -42,13 +42,7 @@ public final class Churn {
     private final Schedule schedule;
     private final List<Strike> strikes = new ArrayList<>();
 
-    /**
-     * Plans everything, and has not done anything yet.
-     *
-     * @param world whose members change
-     * @param schedule which of the changes happen
-     * @param random what they are
-     */
+    /** Plans all membership changes of a run. */
     public Churn(SimWorld world, Schedule schedule, SplittableRandom random) {
         this.world = world;
         this.schedule = schedule;
@@ -60,7 +54,7 @@ public final class Churn {
     }
 
     /**
-     * Lets time pass, and changes something now and then.
+     * Advances time and performs the planned changes.
      *
      * @param end when to stop, in simulated microseconds
      */
@@ -76,7 +70,7 @@ public final class Churn {
 
     private void strike(int number, SplittableRandom own) {
         SimNode asked = Nemesis.victim(world, own);
-        // a witness cannot help anybody to a state, so what a replaced node has lost may be needed
+        // A witness cannot supply a snapshot, so the data of a replaced node might still be needed.
         if (own.nextInt(REPLACED_ONE_IN) == 0 && world.options().witness() == 0) {
             SimNode old = Nemesis.victim(world, own);
             if (schedule.fire(world, number, "members", () -> world.note(asked, "is asked to remove " + old.name()))) {
@@ -102,7 +96,7 @@ public final class Churn {
         world.counts().add("churn: removals");
         if (ask(asked, admin -> admin.remove(old.name(), HALF_PATIENCE))) {
             old.crash(SimDisk.Loss.ALL);
-            // one that was still about to join may have asked again before it was stopped
+            // A joining node may have requested admission again before it was stopped.
             SimNode other = asked == old ? Nemesis.victim(world, own) : asked;
             if (ask(other, admin -> admin.remove(old.name(), HALF_PATIENCE))) {
                 renew(old);
@@ -110,14 +104,14 @@ public final class Churn {
         }
     }
 
-    /** It is no member any more, so nobody counts on what it has; whoever starts it again finds nothing there. */
+    /** Crashes and wipes a removed node, so that it restarts as a new one. */
     private void renew(SimNode removed) {
         world.counts().add("churn: nodes replaced");
         removed.crash(SimDisk.Loss.ALL);
         removed.data().renew();
     }
 
-    /** Somebody always keeps the vote: what would leave nobody is refused. */
+    /** Chooses random changes. The cluster refuses those that would leave no voter. */
     private List<MemberChange> draw(SplittableRandom own) {
         List<MemberChange> changes = new ArrayList<>();
         while (changes.isEmpty()) {
@@ -146,23 +140,23 @@ public final class Churn {
     }
 
     /**
-     * Gives everybody a vote again, now that the faults are over.
+     * Makes all nodes voters again after the faults have ended.
      *
      * @param core the nodes that work
-     * @param hush takes the load away, if it cannot be done with it
-     * @throws InvariantViolation if nobody leads within ten election timeouts (L1), or it cannot be done (L8)
+     * @param suspend stops the load, if promotion does not succeed under load
+     * @throws InvariantViolation if no leader is elected within ten election timeouts (L1), or promotion fails (L8)
      */
-    public void settle(List<SimNode> core, Runnable hush) {
+    public void settle(List<SimNode> core, Runnable suspend) {
         long ledBy = world.scheduler().now() + 10 * world.options().electionMicros();
-        // what was asked for over a slow link may come late, and undo what follows
+        // Wait for delayed requests, which could undo the promotions.
         world.scheduler().runUntil(world.scheduler().now() + LATE_MICROS);
         awaitLeaders(core, ledBy);
         if (promoteAll(core)) {
             return;
         }
-        // one that gets no more than is written stays as far from the end as it is, until nobody writes
+        // A learner that replicates no faster than the write rate catches up only once the load stops.
         world.counts().add("votes that came back only without load");
-        hush.run();
+        suspend.run();
         if (!promoteAll(core)) {
             throw new InvariantViolation(
                     "L8", "all nodes are healed and there are no writes, but not all became voters: " + core);
@@ -184,7 +178,7 @@ public final class Churn {
         return done;
     }
 
-    /** Not everybody can follow yet: some are no members. */
+    /** Waits for a leader in each group. Not all nodes can follow it yet, since some are not members. */
     private void awaitLeaders(List<SimNode> core, long end) {
         for (int group = 0; group < world.groups().size(); group++) {
             while (!isLed(core, group)) {
@@ -207,7 +201,7 @@ public final class Churn {
                                 && node.view(group).status().leader() == leader.key())));
     }
 
-    /** A node may have been removed without anybody having heard of it, or not from all groups before the deadline. */
+    /** Replaces a node whose removal was not acknowledged, or reached only some groups. */
     private void replaceRemoved(SimNode node, List<SimNode> core, SimNode other) {
         int all = world.groups().size();
         long groups = IntStream.range(0, all)
@@ -219,7 +213,7 @@ public final class Churn {
             renew(node);
             node.start();
         } else if (groups > 0 && groups < all) {
-            // where it is left it may be the only voter
+            // It may be the only voter of a group in which it remains.
             if (!ask(other, admin -> admin.remove(node.name(), LAST_PATIENCE))) {
                 List<MemberChange> changes = new ArrayList<>(List.of(MemberChange.remove(node.name())));
                 world.nodes().stream()

@@ -32,7 +32,7 @@ final class FailpointCrash implements Nemesis {
 
     @Override
     public Optional<Runnable> preparation(SimWorld world, SplittableRandom random) {
-        // what a node does only once in its life is broken before it has begun
+        // Failpoints of the first start must be armed before the node starts.
         SimNode node = world.node(random.nextInt(world.nodes().size()));
         Failpoint place = FIRST_START.get(random.nextInt(FIRST_START.size()));
         int passes = random.nextInt(2);

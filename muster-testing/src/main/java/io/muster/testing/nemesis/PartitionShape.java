@@ -4,7 +4,7 @@ import java.util.SplittableRandom;
 
 /** The topology of a network partition. Its links are cut either in both directions or in one. */
 enum PartitionShape {
-    /** One node reaches nobody and nobody reaches it; one way: it is only deaf, or only mute. */
+    /** Isolates one node. One way: it either cannot send or cannot receive. */
     ISOLATE_ONE("isolate one"),
     /** Two sides that do not reach each other; one way: one side does not reach the other. */
     SPLIT("split"),
@@ -14,12 +14,12 @@ enum PartitionShape {
     RING("ring"),
     /** Two sides that only one node still connects; one way: one side reaches the other only through it. */
     BRIDGE("bridge"),
-    /** Two nodes; one way: one does not reach the other. */
+    /** Cuts the link between two nodes. */
     SINGLE_LINK("single link");
 
     /** Which directions of the links are cut. */
     enum Ways {
-        /** Both. */
+        /** Both directions. */
         BOTH,
         /** From the victim, or from its side. */
         OUT,
@@ -33,7 +33,7 @@ enum PartitionShape {
         this.label = label;
     }
 
-    /** Name for counts. */
+    /** Returns the name under which this shape is counted. */
     String label() {
         return label;
     }

@@ -26,7 +26,7 @@ final class PowerLoss implements Nemesis {
         return true;
     }
 
-    /** Most of its time a busy log thread is inside a force. */
+    /** Crashes a node, usually during an fsync, where a busy log thread spends most of its time. */
     private static void stop(SimNode node, SimDisk.Loss loss, SplittableRandom random) {
         if (random.nextInt(4) == 0) {
             node.crash(loss);

@@ -25,43 +25,22 @@ public final class Schedule {
         this.kept = kept;
     }
 
-    /**
-     * Everything that the seed has drawn.
-     *
-     * @return nothing has happened yet
-     */
+    /** Returns a schedule that enables all faults. */
     public static Schedule whole() {
         return new Schedule(null);
     }
 
-    /**
-     * Some of what the seed has drawn.
-     *
-     * @param numbers of the faults that happen
-     * @return nothing has happened yet
-     */
+    /** Returns a schedule that enables only the faults with the given numbers. */
     public static Schedule only(Collection<Integer> numbers) {
         return new Schedule(new TreeSet<>(numbers));
     }
 
-    /**
-     * Takes the next number.
-     *
-     * @return counted from 1
-     */
+    /** Allocates the next fault number, starting at 1. */
     public int next() {
         return ++numbers;
     }
 
-    /**
-     * Does harm, unless this fault is left out.
-     *
-     * @param world to whom
-     * @param number of the fault
-     * @param kind of the fault
-     * @param harm what to do
-     * @return false if nothing was done
-     */
+    /** Injects a fault if it is enabled, and returns whether it did. */
     public boolean fire(SimWorld world, int number, String kind, Runnable harm) {
         if (kept != null && !kept.contains(number)) {
             return false;
@@ -79,20 +58,13 @@ public final class Schedule {
             harm.run();
         } finally {
             world.trace().listen(null);
-            // also what broke an invariant on the spot has happened
+            // Record the fault even if it violated an invariant immediately.
             fired.add(new Fault(number, now, kind, text(done)));
         }
         return true;
     }
 
-    /**
-     * Notes a fault that the caller is about to do, unless it is left out.
-     *
-     * @param world where it happens
-     * @param number from {@link #next}
-     * @param what all that a report is to say of it
-     * @return whether it is to happen
-     */
+    /** Returns whether a fault is enabled, and if so records it. The caller injects it. */
     public boolean admits(SimWorld world, int number, String what) {
         return fire(world, number, what, () -> {});
     }
@@ -109,11 +81,7 @@ public final class Schedule {
         return String.join("; ", parts);
     }
 
-    /**
-     * What has happened.
-     *
-     * @return in order of time
-     */
+    /** Returns the injected faults in chronological order. */
     public List<Fault> fired() {
         return List.copyOf(fired);
     }

@@ -18,10 +18,10 @@ public final class Swarm {
     private static final long LOOK_MICROS = 20_000;
     /** After how long a start that was refused is tried again. */
     private static final long REFUSED_MICROS = 500_000;
-    /** Longest time for which strikes are planned, in microseconds; ends with {@link #heal} at the latest. */
+    /** Maximum length of the fault phase, which {@link #heal} may end earlier. */
     public static final long LONGEST_MICROS = 20_000_000;
 
-    /** A strike that is planned. */
+    /** A planned fault. */
     private record Strike(long time, Nemesis nemesis, SplittableRandom random) {}
 
     /** What is known of a node that does not run. */
@@ -47,17 +47,11 @@ public final class Swarm {
     private final SplittableRandom end;
     private final List<Integer> givingUp;
     private final int planned;
-    // who must work after the faults
+    // The nodes that must work after the faults have ended.
     private final List<SimNode> core = new ArrayList<>();
     private boolean active = true;
 
-    /**
-     * Draws the mix and begins.
-     *
-     * @param world to whom harm is done
-     * @param schedule which of the faults happen
-     * @param destroysDisks whether some of the faults may spoil disks for good, so that nodes are lost
-     */
+    /** Chooses and schedules the faults. {@code destroysDisks} allows permanent disk damage. */
     public Swarm(SimWorld world, Schedule schedule, boolean destroysDisks) {
         this.world = world;
         this.schedule = schedule;
@@ -167,7 +161,7 @@ public final class Swarm {
                 down.noticed = true;
                 down.over = false;
                 down.times++;
-                // what a disk has done to a node before it was healed may only end it now
+                // An earlier disk fault may stop a node even after healing.
                 long wait = Nemesis.duration(down.random, 1_000, restartMax);
                 down.until = now + (active ? wait : Math.min(wait, REFUSED_MICROS));
             } else if (now >= down.until) {
@@ -192,10 +186,10 @@ public final class Swarm {
     }
 
     /**
-     * Ends all faults and lets a random majority of those live on whose data is whole; the others stay dead
-     * or cut off. All live on if one of them has lost its data and not got them again: it needs a majority of others.
+     * Ends all faults and restores a random majority of nodes with intact data; the others stay down or isolated. All
+     * are restored while a wiped node awaits readmission, which needs a majority of the others.
      *
-     * @param all whether all live on, since nobody knows who has a vote by now
+     * @param all whether to restore all nodes, for example because the current voters are unknown
      * @return the nodes that must work from now on
      */
     public List<SimNode> heal(boolean all) {
@@ -216,7 +210,7 @@ public final class Swarm {
             boolean dead = end.nextBoolean();
             boolean left = !schedule.fire(world, givingUp.get(node.index()), "given up", () -> giveUp(node, dead));
             if (left && world.atlas().isDestroyed(node)) {
-                // nobody could heal it, so it must not lead those who are watched
+                // This node cannot be repaired, so it must not lead the checked nodes.
                 giveUp(node, dead);
             } else if (left) {
                 core.add(node);
@@ -232,7 +226,7 @@ public final class Swarm {
     }
 
     /**
-     * Lets a random minority die or be cut off after all, now that everybody votes again and holds what was committed.
+     * Stops or isolates a random minority, once all nodes are voters again and have caught up.
      *
      * @return the nodes that must work from now on
      */
@@ -263,11 +257,7 @@ public final class Swarm {
         }
     }
 
-    /**
-     * What was drawn.
-     *
-     * @return names of the faults of this seed
-     */
+    /** Returns the fault kinds of this seed. */
     @Override
     public String toString() {
         return chosen.stream().map(Nemesis::name).toList() + " restart within " + restartMax / 1_000 + " ms";

@@ -32,14 +32,14 @@ public final class Tenants {
     private static final int LAST_TRIES = 12;
     private static final long PAUSE_MICROS_SPREAD = 400_000;
 
-    /** A call that is planned; one that lasts until the next is due delays that. */
+    /** A planned call. A slow call delays the next one. */
     private record Strike(long time, int number, SplittableRandom random) {}
 
-    /** Keeps all that was written. */
+    /** A state machine that lists all written values. */
     public static final class Ledger implements StateMachine<Long, List<Long>> {
         private final List<Long> values = new ArrayList<>();
 
-        /** Nothing was written. */
+        /** Creates an empty ledger. */
         public Ledger() {}
 
         @Override
@@ -49,7 +49,7 @@ public final class Tenants {
         }
     }
 
-    /** What is known of a name. */
+    /** The expected state of the group with one name. */
     private static final class Tenant {
         private final String name;
         /** Values up to this one were written before a group was deleted for certain. */
@@ -72,13 +72,7 @@ public final class Tenants {
     private final List<Tenant> tenants = List.of(new Tenant("ann"), new Tenant("bob"));
     private long value;
 
-    /**
-     * Nobody has come yet.
-     *
-     * @param world whose nodes do not run yet
-     * @param schedule which of the calls happen
-     * @param random what they are
-     */
+    /** Plans all calls. The nodes must not be running yet. */
     public Tenants(SimWorld world, Schedule schedule, SplittableRandom random) {
         this.world = world;
         this.schedule = schedule;
@@ -90,17 +84,13 @@ public final class Tenants {
         }
     }
 
-    /**
-     * What groups can be.
-     *
-     * @return one kind, with a {@link Ledger}
-     */
+    /** Returns the single group kind, whose state is a {@link Ledger}. */
     public static Map<String, Supplier<CommandHandler>> kinds() {
         return Map.of(KIND, () -> new RuntimeFactory().typed(new Ledger()));
     }
 
     /**
-     * Lets time pass, and calls again and again.
+     * Advances time and performs the planned calls.
      *
      * @param end when to stop, in simulated microseconds
      */

@@ -23,7 +23,7 @@ public final class Await {
         until(() -> what, patience, condition);
     }
 
-    /** The same with words that are chosen when it was in vain. */
+    /** Waits for a condition, building its description only on a timeout. */
     static void until(Supplier<String> what, Duration patience, BooleanSupplier condition) {
         long end = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {

@@ -11,7 +11,9 @@ import java.util.random.RandomGenerator;
  * response.
  */
 public final class Caller {
-    /** After a failure; up to four times as long after more: who hammers at nodes keeps them from coming back. */
+    /**
+     * Back-off after a failure, up to four times this after several. Rapid retries would slow down recovering nodes.
+     */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final Duration LAST_PATIENCE = Duration.ofMinutes(1);
@@ -45,7 +47,7 @@ public final class Caller {
         return number;
     }
 
-    /** How many of its calls have succeeded. A no does not count: that is also what a mistyped path gets. */
+    /** Returns the number of successful calls. Declined calls do not count, since a mistyped path is declined too. */
     long served() {
         return served;
     }

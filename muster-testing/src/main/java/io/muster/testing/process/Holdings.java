@@ -25,11 +25,7 @@ record Holdings(int threads, int descriptors) {
     private static final String ESTABLISHED = "01";
 
     /**
-     * Counts now.
-     *
-     * @param pid the process
-     * @param port where it is called
-     * @return empty if the system does not tell, as only Linux does, or if there is no such process
+     * Counts the resources of a process with the given HTTP port. Empty if it has exited or the system is not Linux.
      */
     static Optional<Holdings> of(long pid, int port) {
         Path process = Path.of("/proc", Long.toString(pid));

@@ -10,29 +10,24 @@ import java.util.Map;
  * idle at the end. A leak per connection or per peer restart is detected once it exceeds {@link #MORE}.
  */
 final class Leaks {
-    /** Servers keep threads that have nothing to do for a minute, most of them. */
+    /** Exceeds the minute for which most servers keep idle threads. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** What a runtime makes when it needs it first, part of it for each processor. */
+    /** Allowance for resources that a runtime creates lazily, some of them per processor. */
     static final int MORE = 16 + 2 * Runtime.getRuntime().availableProcessors();
 
     private final Map<NodeProcess, Holdings> before = new LinkedHashMap<>();
     private final boolean told;
     private final Duration patience;
 
-    /**
-     * Counts for the first time.
-     *
-     * @param nodes all ready
-     * @param patience how long they may take in the end
-     */
+    /** Records the baseline of ready nodes. {@code patience} is the timeout of the final check. */
     Leaks(List<NodeProcess> nodes, Duration patience) {
         this.patience = patience;
         nodes.forEach(node -> node.holdings().ifPresent(now -> before.put(node, now)));
         told = before.size() == nodes.size();
     }
 
-    /** Whether this system tells what its processes hold. */
+    /** Returns whether the operating system reports resource counts. */
     boolean told() {
         return told;
     }

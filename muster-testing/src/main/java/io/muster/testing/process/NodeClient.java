@@ -115,8 +115,8 @@ public final class NodeClient {
                 response.headers().firstValue(SESSION).ifPresent(session::set);
             }
             return new Answer(response.statusCode(), response.body());
-        } catch (ConnectException | HttpConnectTimeoutException nobody) {
-            return new Answer(Answer.NOT_SENT, String.valueOf(nobody.getMessage()));
+        } catch (ConnectException | HttpConnectTimeoutException notConnected) {
+            return new Answer(Answer.NOT_SENT, String.valueOf(notConnected.getMessage()));
         } catch (IOException lost) {
             return new Answer(Answer.LOST, String.valueOf(lost.getMessage()));
         } catch (InterruptedException e) {

@@ -238,7 +238,7 @@ public final class NodeProcess {
 
     private void signal(String name) {
         try {
-            // that of the shell: small systems have no program of this name
+            // Use the shell built-in, because minimal systems have no kill executable.
             String unused = run("sh", "-c", "kill -s " + name + " \"$0\"", pid(process()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot send " + name + " to node " + id, e);
@@ -277,7 +277,7 @@ public final class NodeProcess {
         return http().within(SHORT_PATIENCE).get("/muster/status");
     }
 
-    /** What its process holds of the system; empty if that does not tell, or if there is no process. */
+    /** Returns the process's resource counts, or empty if they are unavailable. */
     Optional<Holdings> holdings() {
         return alive() ? Holdings.of(process().pid(), httpPort) : Optional.empty();
     }
@@ -325,7 +325,7 @@ public final class NodeProcess {
         return lines(line -> line.contains(text), since, 1).stream().findFirst();
     }
 
-    /** The first lines, of any life, in which a pattern is found. */
+    /** Returns the first matching output lines of any incarnation. */
     List<String> printedLines(Pattern pattern) {
         return lines(pattern.asPredicate(), 0, LINES_MAX);
     }
@@ -333,7 +333,7 @@ public final class NodeProcess {
     private List<String> lines(Predicate<String> wanted, long from, int most) {
         try (InputStream in = Files.newInputStream(output)) {
             in.skipNBytes(from);
-            // this reader replaces what is no text: a killed process may leave half of a character
+            // This reader tolerates malformed input: a killed process may leave a partial character.
             return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))
                     .lines()
                     .filter(wanted)
@@ -348,7 +348,7 @@ public final class NodeProcess {
         return new UncheckedIOException("cannot read the output of node " + id, cause);
     }
 
-    /** The end of what it has printed in any life. */
+    /** Returns the end of the output of all incarnations. */
     String tail() {
         return tail(0);
     }
@@ -359,7 +359,7 @@ public final class NodeProcess {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, file.size() - start));
             file.position(start);
             while (bytes.hasRemaining() && file.read(bytes) >= 0) {
-                // until it is full
+                // Read until the buffer is full.
             }
             return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         } catch (IOException nothing) {

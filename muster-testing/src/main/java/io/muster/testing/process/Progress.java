@@ -12,13 +12,13 @@ public final class Progress {
     private static final int UNEXPECTED_KEPT = 20;
 
     private final Map<Verdict, Long> outcomes = new EnumMap<>(Verdict.class);
-    /** Answers that nobody promised, with the node that gave them first. */
+    /** Responses outside the contract, with the first node that returned each. */
     private final SequencedMap<String, String> unexpected = new LinkedHashMap<>();
 
     private long acknowledged;
     private long lastAcknowledgedAt = System.nanoTime();
     private long longestGapNanos;
-    // since somebody has asked
+    // The longest gap since the last call of takeGap().
     private long recentGapNanos;
     private boolean running = true;
 

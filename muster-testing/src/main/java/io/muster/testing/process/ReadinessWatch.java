@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * ignored because the machine may be slow.
  */
 final class ReadinessWatch {
-    /** From one question to the next at least, for services whose reads wait for a shorter time: the usual timeout. */
+    /** Minimum interval between probes: the usual election timeout, in case a service's reads time out sooner. */
     static final Duration PACE = Duration.ofSeconds(3);
 
     private static final int REFUSALS = 3;
@@ -27,7 +27,7 @@ final class ReadinessWatch {
      * Watches until the callers are stopped.
      *
      * @param readPath of a linearizable read
-     * @param pace least time from one question to the next
+     * @param pace minimum interval between probes
      * @param progress of the callers
      */
     ReadinessWatch(String readPath, Duration pace, Progress progress) {

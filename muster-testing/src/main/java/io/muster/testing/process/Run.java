@@ -97,7 +97,7 @@ public final class Run implements AutoCloseable {
         return start(name, cluster, load, workloads, ReadinessWatch.PACE, Leaks.PATIENCE);
     }
 
-    /** The same for tests that cannot wait: pace of the questions for readiness, patience with what nodes hold. */
+    /** Starts a run with a custom readiness probe interval and leak check timeout, for fast tests. */
     static Run start(
             String name,
             ProcessCluster cluster,
@@ -128,7 +128,7 @@ public final class Run implements AutoCloseable {
         return run;
     }
 
-    /** The callers of one workload stand at one node after the other, also if there are as many workloads as nodes. */
+    /** Spreads each workload's callers over the nodes, even if there are as many workloads as nodes. */
     static int homeOf(int caller, int workloads, int nodes) {
         return (caller / workloads + caller % workloads) % nodes;
     }
@@ -138,7 +138,7 @@ public final class Run implements AutoCloseable {
             try {
                 work.run();
             } catch (Throwable e) {
-                // an error that is none of a check tells nothing without its class
+                // Include the exception class unless it is an assertion failure.
                 broken.add(new AssertionError(what + ": " + (e instanceof AssertionError ? e.getMessage() : e), e));
             }
         }));

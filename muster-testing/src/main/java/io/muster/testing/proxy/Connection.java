@@ -33,7 +33,7 @@ final class Connection {
         }
     }
 
-    /** Both ends learn at once that it is over. */
+    /** Resets both sockets. */
     void reset() {
         close(true);
     }
@@ -54,7 +54,7 @@ final class Connection {
                 socket.setSoLinger(true, 0);
             }
         } catch (IOException alreadyGone) {
-            // what was wanted
+            // The socket is already closed.
         }
     }
 }

@@ -22,9 +22,10 @@ public final class Link {
     final Condition changed = lock.newCondition();
     private final List<Pump> pumps = new ArrayList<>();
     private Shape shape = Shape.PASS;
-    /** Bytes until the cut, -1 if there will be none. */
+    /** Observes the bytes that enter this link. */
     private volatile Consumer<byte[]> tap = bytes -> {};
 
+    /** Bytes until the planned cut, or -1 if there is none. */
     private long cutIn = -1;
 
     private long passed;
@@ -47,7 +48,7 @@ public final class Link {
         return name;
     }
 
-    /** The proxy where connections of this direction are dialled. */
+    /** Sets the proxy that accepts the connections of this direction. */
     void entrance(TcpProxy proxy) {
         entrance = proxy;
     }
@@ -190,7 +191,7 @@ public final class Link {
         }
     }
 
-    /** Whether a new connection could come to be. */
+    /** Returns whether a new connection can be established. */
     boolean flows() {
         lock.lock();
         try {
@@ -219,17 +220,17 @@ public final class Link {
         }
     }
 
-    /** Under the lock: how bytes travel now. */
+    /** Returns the current traffic shape. Requires the lock. */
     Shape shape() {
         return shape;
     }
 
-    /** Under the lock: how many of some bytes may go before the cut; none if it is due. */
+    /** Returns how many of the bytes may pass before a planned cut. Requires the lock. */
     int beforeCut(int bytes) {
         return cutIn < 0 ? bytes : (int) Math.min(bytes, cutIn);
     }
 
-    /** Under the lock: bytes went on. */
+    /** Counts forwarded bytes. Requires the lock. */
     void passed(int bytes) {
         passed += bytes;
         if (cutIn > 0) {

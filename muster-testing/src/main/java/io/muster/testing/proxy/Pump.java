@@ -23,7 +23,7 @@ final class Pump {
     private static final class Chunk {
         final byte[] bytes;
         final long arrived = System.nanoTime();
-        final double luck = ThreadLocalRandom.current().nextDouble();
+        final double jitterFraction = ThreadLocalRandom.current().nextDouble();
         int from;
 
         Chunk(byte[] bytes) {
@@ -42,9 +42,9 @@ final class Pump {
     private final Deque<Chunk> queue = new ArrayDeque<>();
     private int queued;
     private long lineFreeAt = System.nanoTime();
-    /** The sender has said its last word. */
+    /** Whether the sender has closed its output. */
     private boolean ended;
-    /** The receiver has been told an end that the sender does not know of. */
+    /** Whether the receiver was sent an end of stream without the sender's knowledge. */
     private boolean halfClosed;
     /** Bytes of this direction are missing. */
     private boolean torn;
@@ -64,17 +64,17 @@ final class Pump {
         Thread.ofVirtual().name("proxy-write " + link.name()).start(this::write);
     }
 
-    /** Under the lock. */
+    /** Requires the link's lock. */
     boolean torn() {
         return torn;
     }
 
-    /** Under the lock: bytes that are here. */
+    /** Returns the number of queued bytes. Requires the link's lock. */
     int waiting() {
         return queued;
     }
 
-    /** Under the lock. */
+    /** Requires the link's lock. */
     void halfClose() {
         halfClosed = true;
         drop();
@@ -159,7 +159,7 @@ final class Pump {
         }
     }
 
-    /** The direction is over: its end is passed on, and with the end of the other one the connection is. */
+    /** Forwards the end of stream. The connection closes once both directions have ended. */
     private void finish() throws IOException {
         link.lock.lock();
         try {
@@ -173,7 +173,7 @@ final class Pump {
         connection.finished();
     }
 
-    /** Waits for what may go now; an empty piece stands for the cut, null for the end. */
+    /** Waits for the next chunk to forward. Returns an empty array for a cut, and null at the end of stream. */
     private byte @Nullable [] next() throws InterruptedException {
         link.lock.lock();
         try {
@@ -201,7 +201,7 @@ final class Pump {
 
     private long waitNanos(Shape shape, Chunk head) {
         long now = System.nanoTime();
-        return Math.max(shape.due(head.arrived, head.luck) - now, lineFreeAt - now);
+        return Math.max(shape.due(head.arrived, head.jitterFraction) - now, lineFreeAt - now);
     }
 
     private void drop() {

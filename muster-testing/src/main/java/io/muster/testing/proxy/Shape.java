@@ -13,18 +13,18 @@ import java.time.Duration;
 record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) {
     /** What becomes of bytes. */
     enum Flow {
-        /** They arrive. */
+        /** Bytes are forwarded. */
         PASS,
-        /** They wait, and arrive when they may pass again. */
+        /** Bytes are queued until the link heals. */
         HOLD,
-        /** They are taken and thrown away. */
+        /** Bytes are discarded. */
         VANISH
     }
 
     static final Shape PASS = new Shape(Flow.PASS, 0, 0, 0);
 
     private static final long SECOND = 1_000_000_000L;
-    private static final int PIECES_PER_SECOND = 20;
+    private static final int CHUNKS_PER_SECOND = 20;
 
     Shape {
         if (delayNanos < 0 || jitterNanos < 0 || bytesPerSecond < 0) {
@@ -45,17 +45,17 @@ record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) 
         return new Shape(flow, delayNanos, jitterNanos, rate);
     }
 
-    /** When bytes that came at a time may go on; luck is at least 0 and below 1. */
-    long due(long arrivedNanos, double luck) {
-        return arrivedNanos + delayNanos + (long) (jitterNanos * luck);
+    /** Returns when bytes may be forwarded, given their arrival time and a random fraction in [0, 1). */
+    long due(long arrivedNanos, double jitterFraction) {
+        return arrivedNanos + delayNanos + (long) (jitterNanos * jitterFraction);
     }
 
-    /** How many of some bytes go at once, so that a slow link trickles instead of pausing and bursting. */
+    /** Returns a chunk size that lets a throttled link send steadily instead of in bursts. */
     int piece(int bytes) {
         if (bytesPerSecond == 0) {
             return bytes;
         }
-        return (int) Math.min(bytes, Math.max(1, bytesPerSecond / PIECES_PER_SECOND));
+        return (int) Math.min(bytes, Math.max(1, bytesPerSecond / CHUNKS_PER_SECOND));
     }
 
     /** How long the line is busy with some bytes. */

@@ -25,7 +25,7 @@ public final class TcpProxy implements AutoCloseable {
     private final Link forth;
     private final Link back;
     private final Object guard = new Object();
-    /** Dialled while the link was a blackhole; guarded. */
+    /** Connections accepted while the link was blocked. Guarded by {@code guard}. */
     private final List<Socket> hanging = new ArrayList<>();
     /** Guarded; null while connections are refused. */
     private @Nullable Listening listening;
@@ -78,7 +78,7 @@ public final class TcpProxy implements AutoCloseable {
         return back;
     }
 
-    /** Takes connections again; those that hang are reset, so that they are dialled anew. */
+    /** Accepts connections again, and resets the hanging ones so that clients reconnect. */
     void listen() {
         List<Socket> stale;
         synchronized (guard) {
@@ -93,7 +93,7 @@ public final class TcpProxy implements AutoCloseable {
         stale.forEach(socket -> Connection.close(socket, true));
     }
 
-    /** How many have dialled into the blackhole. */
+    /** Returns the number of connections that hang because the link is blocked. */
     int hanging() {
         synchronized (guard) {
             return hanging.size();
@@ -117,7 +117,7 @@ public final class TcpProxy implements AutoCloseable {
         if (last != null) {
             close(last.server());
             try {
-                // the system lets go of the port only when nobody waits for a connection any more
+                // The system releases the port only once no thread is blocked in accept().
                 if (!last.thread().join(PATIENCE)) {
                     throw new IllegalStateException("proxy " + forth.name() + " did not stop listening");
                 }

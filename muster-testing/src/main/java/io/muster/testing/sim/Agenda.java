@@ -14,7 +14,7 @@ final class Agenda {
 
     private static final class Event {
         private final long time;
-        // the tie above, the low half of the number of the event below it
+        // The tie-breaker in the high 32 bits, the event number in the low 32 bits.
         private final long order;
         private final Runnable action;
         private @Nullable Event next;
@@ -70,7 +70,7 @@ final class Agenda {
     Runnable removeFirst() {
         Event taken = Objects.requireNonNull(first);
         first = taken.next;
-        // or one that has grown old would keep all later ones from being collected
+        // Otherwise an event in the old generation would keep all later ones from being collected.
         taken.next = null;
         Event other = far.peek();
         if (other != null && (first == null || other.before(first))) {

@@ -10,24 +10,15 @@ public final class Counts {
     // a cell per name, so that counting once more allocates nothing; put in order only when shown
     private final Map<String, long[]> counts = new HashMap<>();
 
-    /** Nothing has happened. */
+    /** Creates empty counters. */
     public Counts() {}
 
-    /**
-     * It happened once more.
-     *
-     * @param what name
-     */
+    /** Increments the named counter. */
     public void add(String what) {
         add(what, 1);
     }
 
-    /**
-     * It happened several times.
-     *
-     * @param what name
-     * @param times how often
-     */
+    /** Adds to the named counter. */
     public void add(String what, long times) {
         counts.computeIfAbsent(what, name -> new long[1])[0] += times;
     }
@@ -41,22 +32,13 @@ public final class Counts {
         other.counts.forEach((what, times) -> add(what, times[0]));
     }
 
-    /**
-     * How often it happened.
-     *
-     * @param what name
-     * @return 0 if never
-     */
+    /** Returns the value of the named counter, initially 0. */
     public long of(String what) {
         long[] times = counts.get(what);
         return times == null ? 0 : times[0];
     }
 
-    /**
-     * Tells all counts, by name.
-     *
-     * @param taker gets each name and how often it happened
-     */
+    /** Visits all counters in order of name. */
     public void forEach(ObjLongConsumer<String> taker) {
         new TreeMap<>(counts).forEach((what, times) -> taker.accept(what, times[0]));
     }

@@ -20,13 +20,7 @@ public final class DiskDamage {
     private final SimDisk disk;
     private final Counts counts;
 
-    /**
-     * A write of the past.
-     *
-     * @param file where
-     * @param position where in the file
-     * @param bytes how many
-     */
+    /** The file, offset and length of a completed write. */
     public record Place(String file, int position, int bytes) {}
 
     DiskDamage(SimDisk disk, Counts counts) {
@@ -63,7 +57,7 @@ public final class DiskDamage {
     }
 
     /**
-     * Turns a bit over.
+     * Flips one bit.
      *
      * @param file name of the file
      * @param position which byte
@@ -74,39 +68,22 @@ public final class DiskDamage {
         demand(file).flip(position, bit);
     }
 
-    /**
-     * The sector of a byte cannot be read until somebody writes to it.
-     *
-     * @param file name of the file
-     * @param position which byte
-     */
+    /** Makes the sector at a file offset unreadable until it is overwritten. */
     public void makeUnreadable(String file, int position) {
         counts.add("disk: sectors gone bad");
         demand(file).makeUnreadable(position);
     }
 
-    /**
-     * As if a write of the past had landed elsewhere: its own place holds what was there before, zeros.
-     *
-     * @param write the write
-     * @param file where it landed
-     * @param position where in that file
-     */
+    /** Moves a completed write to the given file and offset, leaving zeros in its place. */
     public void misplace(Place write, String file, int position) {
         counts.add("disk: writes misdirected");
         SimFile from = demand(write.file);
-        byte[] bytes = from.platter(write.position, write.bytes);
+        byte[] bytes = from.stored(write.position, write.bytes);
         from.rot(write.position, new byte[write.bytes]);
         demand(file).rot(position, bytes);
     }
 
-    /**
-     * Draws a place for {@link #misplace}: in a file of the log, and nowhere on what the last force has written.
-     *
-     * @param write what lands there
-     * @param random the choice
-     * @return empty if no room was found
-     */
+    /** Chooses a log position for {@link #misplace} that avoids the last fsynced batch. Empty if none was found. */
     public Optional<Place> otherPlace(Place write, SplittableRandom random) {
         List<String> segments = segments();
         for (int i = 0; i < TRIES; i++) {
@@ -125,12 +102,7 @@ public final class DiskDamage {
         return Optional.empty();
     }
 
-    /**
-     * Draws a write to the log that was durable before the batches of a later write were made.
-     *
-     * @param random the choice
-     * @return empty if there is none
-     */
+    /** Chooses a log write that a later batch proves durable, if there is one. */
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();
         for (String name : segments()) {
@@ -139,7 +111,7 @@ public final class DiskDamage {
                     .filter(write -> write.epoch() >= disk.epoch())
                     .toList();
             for (SimFile.Landed write : landed) {
-                // in a segment that is used again the last batch stands where older writes stood
+                // In a reused segment, the last batch may overlap older writes.
                 if (newest.stream().noneMatch(each -> each.overlaps(write.position(), write.bytes()))) {
                     places.add(new Place(name, write.position(), write.bytes()));
                 }

@@ -4,13 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The pending one-shot failures of a simulated disk. */
 public final class DiskFaults {
-    /** What becomes of the pages that a failed force should have written. */
+    /** The effect of a failed fsync on dirty pages. */
     public enum ForceFailure {
-        /** They are thrown away: whoever reads sees what is on the platter. */
+        /** The pages are discarded, so reads return the old durable content. */
         PAGES_DROPPED,
-        /** They count as written: the cache shows them, a later force succeeds, and no force ever writes them. */
+        /** The pages stay in the cache but are never written, although later fsyncs succeed. */
         PAGES_MARKED_CLEAN,
-        /** They are on the platter: only the report is wrong. */
+        /** The pages are written despite the error. */
         PAGES_WRITTEN
     }
 
@@ -32,16 +32,12 @@ public final class DiskFaults {
 
     DiskFaults() {}
 
-    /**
-     * The next force of a file fails.
-     *
-     * @param kind what becomes of the pages that it should have written
-     */
+    /** Fails the next fsync of a file. */
     public void failNextForce(ForceFailure kind) {
         nextForce = kind;
     }
 
-    /** The next force of a directory fails; its names still wait, and a later force may succeed. */
+    /** Fails the next fsync of a directory. Its changes stay pending, and a later fsync may succeed. */
     public void failNextDirectoryForce() {
         failNextDirectoryForce = true;
     }
@@ -61,7 +57,7 @@ public final class DiskFaults {
     }
 
     /**
-     * The next write to a segment lands elsewhere, and nobody is told: its own place stays as it was.
+     * Silently redirects the next segment write, leaving its intended position unchanged.
      *
      * @param file name of the file where it lands, such as {@code log/0000000000000001.seg}
      * @param position where it lands; the write must fit in there

@@ -15,65 +15,65 @@ public enum Failpoint {
     CREATE_IDENTITY,
     /** A slot of the identity file is written. */
     WRITE_IDENTITY,
-    /** The identity file is forced. */
+    /** The identity file is fsynced. */
     FORCE_IDENTITY,
-    /** The identity file gets its name. */
+    /** The identity file is renamed to its final name. */
     RENAME_IDENTITY,
     /** The identity file is read. */
     READ_IDENTITY,
-    /** The diary is made under its temporary name. */
+    /** The node's metadata file is created under a temporary name. */
     CREATE_DIARY,
-    /** A page of the diary is written. */
+    /** A page of the node's metadata file is written. */
     WRITE_DIARY,
-    /** The diary is forced. */
+    /** The node's metadata file is fsynced. */
     FORCE_DIARY,
-    /** The diary gets its name. */
+    /** The node's metadata file is renamed to its final name. */
     RENAME_DIARY,
-    /** The diary is read. */
+    /** The node's metadata file is read. */
     READ_DIARY,
     /** A segment is made under its temporary name. */
     CREATE_SEGMENT,
     /** The header of a new segment is written. */
     WRITE_HEADER,
-    /** A new segment is forced, before it has its name. */
+    /** A new segment is fsynced before it is renamed. */
     FORCE_SEGMENT,
-    /** A segment gets its name. */
+    /** A segment is renamed to its final name. */
     RENAME_SEGMENT,
     /** A segment is read: by recovery, or for a follower that is behind. */
     READ_SEGMENT,
     /** A batch of records is written. */
     WRITE_BATCH,
-    /** A batch of records is forced. */
+    /** A batch of records is fsynced. */
     FORCE_BATCH,
-    /** What a finished segment holds is written behind it. */
+    /** The footer of a finished segment is written. */
     WRITE_FOOTER,
     /** A file is deleted: an unfinished one, an old segment, or what recovery found to be worthless. */
     DELETE_FILE,
-    /** A record that lets the log of a group begin later is written. */
+    /** A compaction record is written. */
     COMPACT_LOG,
-    /** A segment that no group needs any more loses its name, to be used again. */
+    /** An obsolete segment is renamed for reuse. */
     RECYCLE_SEGMENT,
-    /** It is overwritten with zeros. */
+    /** A recycled segment is overwritten with zeros. */
     CLEAR_SEGMENT,
-    /** The directory of the segments is forced. */
+    /** The log directory is fsynced. */
     FORCE_LOG_DIRECTORY,
-    /** The data directory itself is forced. */
+    /** The data directory is fsynced. */
     FORCE_DATA_DIRECTORY,
-    /** Entries leave for a follower. */
+    /** Entries are sent to a follower. */
     SEND_APPEND,
-    /** An acknowledgement or a rejection leaves. */
+    /** An append is acknowledged or rejected. */
     SEND_APPEND_REPLY,
-    /** A question for votes without consequences leaves. */
+    /** A pre-vote request is sent. */
     SEND_PRE_VOTE,
-    /** The answer to it leaves. */
+    /** A pre-vote reply is sent. */
     SEND_PRE_VOTE_REPLY,
-    /** A question for votes leaves. */
+    /** A vote request is sent. */
     SEND_VOTE,
-    /** A vote, or the refusal of one, leaves. */
+    /** A vote reply is sent. */
     SEND_VOTE_REPLY,
-    /** A heartbeat leaves. */
+    /** A heartbeat is sent. */
     SEND_HEARTBEAT,
-    /** The answer to a heartbeat leaves. */
+    /** A heartbeat reply is sent. */
     SEND_HEARTBEAT_REPLY,
     /** A leader offers a snapshot. */
     SEND_SNAPSHOT_OFFER,
@@ -81,7 +81,7 @@ public enum Failpoint {
     SEND_TIMEOUT_NOW,
     /** A follower asks the leader for a read index. */
     SEND_READ_INDEX,
-    /** The leader tells it. */
+    /** The leader replies with a read index. */
     SEND_READ_INDEX_REPLY,
     /** A write is forwarded to the leader. */
     SEND_PROPOSE,
@@ -89,53 +89,53 @@ public enum Failpoint {
     SEND_REPLY,
     /** A caller is about to get its answer. */
     ANSWER_CALLER,
-    /** Work was put before the loop. */
+    /** Work was queued for the event loop. */
     HAND_TO_LOOP,
-    /** The loop begins a turn. */
+    /** The event loop starts an iteration. */
     TURN_OF_LOOP,
-    /** Work was put before the log thread. */
+    /** Work was queued for the log thread. */
     HAND_TO_LOG,
-    /** The log thread begins a turn. */
+    /** The log thread starts an iteration. */
     TURN_OF_LOG,
-    /** Committed entries were put before the applier. */
+    /** Committed entries were queued for the applier. */
     HAND_TO_APPLIER,
-    /** The applier begins a turn. */
+    /** The applier starts an iteration. */
     TURN_OF_APPLIER,
     /** The state machine is about to carry out a command. */
     APPLY_COMMAND,
-    /** Work was put before the courier of snapshots. */
+    /** Work was queued for the snapshot transfer thread. */
     HAND_TO_COURIER,
-    /** The courier begins a turn. */
+    /** The snapshot transfer thread starts an iteration. */
     TURN_OF_COURIER,
     /** The background thread was told that a segment was begun. */
     HAND_TO_HOUSEKEEPER,
-    /** The background thread begins a turn. */
+    /** The background thread starts an iteration. */
     TURN_OF_HOUSEKEEPER,
-    /** A snapshot is begun under its temporary name, of this node's state or of one that another node sends. */
+    /** A local or downloaded snapshot is created under a temporary name. */
     CREATE_SNAPSHOT,
     /** A chunk of a snapshot of this node's state is written. */
     WRITE_SNAPSHOT,
-    /** Chunks of it are forced. */
+    /** A local snapshot is fsynced. */
     FORCE_SNAPSHOT,
-    /** It gets its name. */
+    /** A local snapshot is renamed to its final name. */
     RENAME_SNAPSHOT,
     /** A chunk of a snapshot that another node sends is written. */
     WRITE_INSTALL,
-    /** Chunks of it are forced. */
+    /** A downloaded snapshot is fsynced. */
     FORCE_INSTALL,
-    /** It gets its name. */
+    /** A downloaded snapshot is renamed to its final name. */
     RENAME_INSTALL,
-    /** The directory of the snapshots is forced. */
+    /** The snapshot directory is fsynced. */
     FORCE_SNAPSHOT_DIRECTORY,
     /** A snapshot is read: to restore a state, for another node, or to go on with an unfinished one. */
     READ_SNAPSHOT,
-    /** A snapshot goes since a newer one is durable, or an unfinished one since nobody will finish it. */
+    /** A superseded or abandoned snapshot is deleted. */
     DELETE_SNAPSHOT,
-    /** A piece of a snapshot is asked for. */
+    /** A snapshot chunk is requested. */
     SEND_SNAPSHOT_ASK,
-    /** A piece of a snapshot leaves, or the news that it is gone. */
+    /** A snapshot chunk is sent, or a reply that the snapshot no longer exists. */
     SEND_SNAPSHOT_PIECE,
-    /** A follower says which snapshot it can give away. */
+    /** A follower announces which snapshot it can serve. */
     SEND_SNAPSHOT_HELD;
 
     private static final int FOOTER = 0x4D534654;
@@ -144,29 +144,17 @@ public enum Failpoint {
     private final String hits = "failpoint hit: " + label;
     private final String crashes = "failpoint crashed: " + label;
 
-    /**
-     * Name for people.
-     *
-     * @return such as {@code force batch}
-     */
+    /** Returns the display name, such as {@code force batch}. */
     public String label() {
         return label;
     }
 
-    /**
-     * Under which name it is counted how often nodes came by.
-     *
-     * @return name of a count
-     */
+    /** Returns the name of the counter of passes through this failpoint. */
     public String hits() {
         return hits;
     }
 
-    /**
-     * Under which name it is counted how often nodes were stopped here.
-     *
-     * @return name of a count
-     */
+    /** Returns the name of the counter of crashes at this failpoint. */
     public String crashes() {
         return crashes;
     }
@@ -197,7 +185,7 @@ public enum Failpoint {
         };
     }
 
-    /** Whether it is the identity file or the diary. */
+    /** Returns whether the file is the node's identity or metadata file. */
     private static boolean ofNode(String file) {
         return file.startsWith("node.");
     }
@@ -210,7 +198,7 @@ public enum Failpoint {
         return file.startsWith("snap/");
     }
 
-    /** Whether another node sends it. */
+    /** Returns whether the file is a snapshot download. */
     private static boolean install(String file) {
         return file.endsWith(".part");
     }
@@ -257,12 +245,12 @@ public enum Failpoint {
         return unfinished(file) ? WRITE_HEADER : WRITE_BATCH;
     }
 
-    /** Whether this is written behind the batches of a segment, and not as one of them. */
+    /** Returns whether the bytes are a segment footer. */
     static boolean footer(ByteBuffer bytes) {
         return bytes.remaining() >= Integer.BYTES && bytes.getInt(bytes.position()) == FOOTER;
     }
 
-    /** Where a file is written that was there before it was opened. */
+    /** Returns the failpoint for a write to an existing file. */
     static Failpoint overwriting(String file) {
         return !ofNode(file) && !snapshot(file) && unfinished(file) ? CLEAR_SEGMENT : writing(file);
     }

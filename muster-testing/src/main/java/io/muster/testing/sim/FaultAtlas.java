@@ -19,12 +19,7 @@ public final class FaultAtlas {
         this.counts = counts;
     }
 
-    /**
-     * Declares the disk of a node destroyed.
-     *
-     * @param node whose
-     * @return false if that would be one too many: its disk must stay whole
-     */
+    /** Marks a node's disk as destroyed. Returns false instead if that would exceed a minority. */
     public boolean destroy(SimNode node) {
         if (destroyed.contains(node.index())) {
             return true;
@@ -38,10 +33,8 @@ public final class FaultAtlas {
     }
 
     /**
-     * Declares the data of a node lost, until the others have given them to it again.
-     *
-     * @param node whose
-     * @return false if it must keep them: another one still lacks its own, or somebody does not know the node by them
+     * Marks a node's data as lost until it has resynchronized. Returns false instead if the cluster could not recover:
+     * another node still lacks its data, or a peer has not recorded this node's directory id.
      */
     public boolean lose(SimNode node) {
         List<SimNode> nodes = node.world().nodes();
@@ -56,33 +49,18 @@ public final class FaultAtlas {
         return true;
     }
 
-    /**
-     * Whether one of these nodes has lost its data and not got them again.
-     *
-     * @param nodes all nodes
-     * @return false once it votes and holds whatever had been committed
-     */
+    /** Returns whether a node that lost its data is not yet a caught-up voter again. */
     public boolean misses(List<SimNode> nodes) {
         lost.removeIf(index -> nodes.get(index).data().isBack());
         return !lost.isEmpty();
     }
 
-    /**
-     * Whether the disk of a node was declared destroyed.
-     *
-     * @param node whose
-     * @return true if it may refuse to work from now on
-     */
+    /** Returns whether a node's disk is marked as destroyed, which allows the node to fail. */
     public boolean isDestroyed(SimNode node) {
         return destroyed.contains(node.index());
     }
 
-    /**
-     * Those who have no excuse.
-     *
-     * @param nodes some nodes
-     * @return those of them whose disks are whole
-     */
+    /** Returns the nodes whose disks are not destroyed. */
     public List<SimNode> intact(List<SimNode> nodes) {
         return nodes.stream().filter(node -> !isDestroyed(node)).toList();
     }

@@ -56,7 +56,7 @@ public final class Frames {
         return FrameCodec.decodeCall(ByteBuffer.wrap(frame), limits);
     }
 
-    /** Makes sure that a node does not take the beginning of a frame for a whole one. */
+    /** Checks that a truncated frame is rejected. */
     static void refuse(String node, byte[] bytes, boolean message) {
         if (readable(bytes, message)) {
             throw new InvariantViolation("F52", node + " accepted a truncated frame as complete");

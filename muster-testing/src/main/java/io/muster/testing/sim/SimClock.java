@@ -20,7 +20,7 @@ public final class SimClock implements InstantSource {
         this.scheduler = scheduler;
     }
 
-    /** The machine starts: nothing is known of its monotonic clock. */
+    /** Gives the monotonic clock an arbitrary new origin, as a reboot does. */
     void restart(long anyNanos) {
         base = anyNanos;
         since = scheduler.now();

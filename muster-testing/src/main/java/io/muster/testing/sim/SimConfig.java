@@ -19,8 +19,8 @@ final class SimConfig {
         keys.put("muster.node.id", node);
         keys.put("muster.node.port", "9993");
         keys.put("muster.data.dir", Path.of("/simulated", node).toString());
-        keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
-        // Wrong clocks must reach log time here, so that the checkers see what they do to sessions.
+        keys.put("muster.autopilot.repair", "false"); // Clock errors must reach log time, so that the checkers see
+        // their effect on sessions.
         keys.put("muster.clock.max-skew", System.getProperty("muster.sim.max-skew", "366d"));
         // Probes are no part of the protocol. Simulations of applications and services send them.
         keys.put("muster.members.probe-interval", "0s");

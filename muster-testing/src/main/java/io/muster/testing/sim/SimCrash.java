@@ -14,21 +14,18 @@ public final class SimCrash extends Error {
     }
 
     /**
-     * Lets a machine stop although a future has caught it: futures catch everything that their continuations throw.
-     *
-     * @param failure what a call of the node ended with, null if it did not fail
-     * @param node whom was called
-     * @return true if that was the end of the machine: then nobody hears of the call
+     * Propagates a simulated crash that a future has caught. Returns true if the failure was such a crash, in which
+     * case the call's result must be ignored.
      */
     public static boolean caught(@Nullable Throwable failure, SimNode node) {
-        SimRun life = node.run();
-        if (life == null || failure == null || !(failure.getCause() instanceof SimCrash crash)) {
+        SimRun incarnation = node.run();
+        if (incarnation == null || failure == null || !(failure.getCause() instanceof SimCrash crash)) {
             return false;
         }
         node.scheduler()
                 .after(
                         0,
-                        () -> node.enter(life, () -> {
+                        () -> node.enter(incarnation, () -> {
                             throw crash;
                         }));
         return true;

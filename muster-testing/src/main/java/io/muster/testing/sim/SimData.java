@@ -22,7 +22,7 @@ public final class SimData {
      */
     public record Backup(SimDisk.Image image, List<Journal> journals) {}
 
-    /** All that founders say of each other is an id; address and data make it longer. */
+    /** Maximum size of bootstrap member metadata, which has a node id but no address or directory id. */
     private static final int UNNAMED_BYTES_MAX = 12;
 
     private final SimNode node;
@@ -33,12 +33,7 @@ public final class SimData {
         this.replicas = replicas;
     }
 
-    /**
-     * Whether the durable log of this node says, for every group, by which data a member is known.
-     *
-     * @param member another node or this one
-     * @return true if this node notices when the member comes with other data
-     */
+    /** Returns whether this node has durably recorded a member's directory id in every group. */
     boolean names(SimNode member) {
         return all().allMatch(replica -> {
             Status status = replica.status();
@@ -51,17 +46,17 @@ public final class SimData {
         });
     }
 
-    /** Of each group that lasts, also of those that the nodes have made. */
+    /** Returns the replicas of all static and dynamic groups that are not deleted. */
     private Stream<SimReplica> all() {
         return ever().filter(replica -> !replica.group().isDeleted());
     }
 
-    /** Of each group that the directory may hold something of. */
+    /** Returns all replicas, including those of deleted groups. */
     private Stream<SimReplica> ever() {
         return Stream.concat(replicas.stream(), node.world().createdReplicas(node.index()));
     }
 
-    /** What the first group says of a member; one that has yet to take it in again says something else. */
+    /** Returns a member's metadata in the first group. It differs in groups that have yet to readmit the member. */
     private Payload about(SimNode member) {
         Membership.Member found = replicas.getFirst().status().membership().member(member.key());
         return found == null ? Payload.EMPTY : found.about();
@@ -87,12 +82,12 @@ public final class SimData {
     public void wipe() {
         node.disk().wipe();
         node.note("its data directory is wiped");
-        // a node that starts again may meet a deleted group once more before it hears of its end
+        // A restarted node may reopen a deleted group before it learns of the deletion.
         ever().forEach(replica ->
                 replica.journal().become(new Journal(replica.group().committed())));
     }
 
-    /** Makes a new node of one that is down and was removed: it has nothing, and joins the others. */
+    /** Wipes a stopped, removed node and configures it to join as a new member. */
     public void renew() {
         wipe();
         node.world().joins(node);
@@ -109,11 +104,7 @@ public final class SimData {
                 replicas.stream().map(replica -> replica.journal().copy()).toList());
     }
 
-    /**
-     * Puts a copy back in the place of what a node that is down has written since.
-     *
-     * @param backup an earlier state
-     */
+    /** Rolls the directory of a stopped node back to a backup. */
     public void restore(Backup backup) {
         node.disk().restore(backup.image);
         node.note("its data directory is rolled back");

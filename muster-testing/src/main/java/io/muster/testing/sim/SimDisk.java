@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #wipe} and {@link #restore} replace the whole directory.
  */
 public final class SimDisk implements LogDevice {
-    /** What happens to what was not forced. */
+    /** The effect of a crash on operations that were not fsynced. */
     public enum Loss {
         /** Nothing: only the process died. */
         NONE,
         /** Each operation is kept, lost or torn. */
         RANDOM,
-        /** Everything not forced is gone. */
+        /** All unsynced operations are lost. */
         ALL
     }
 
@@ -54,7 +54,7 @@ public final class SimDisk implements LogDevice {
     private long crashCountdown = -1;
     private boolean full;
     private boolean locked;
-    // forces of batches so far, and the first refusal after which a process must not believe this disk any more
+    // The number of batch fsyncs, and the first error after which the process must not trust this disk.
     private long epoch;
     private @Nullable String broken;
 
@@ -71,29 +71,17 @@ public final class SimDisk implements LogDevice {
         this.passing = passing;
     }
 
-    /**
-     * Stops the machine at an operation to come.
-     *
-     * @param operations how many more are carried out before
-     */
+    /** Crashes the machine after the given number of further operations. */
     public void crashAfter(long operations) {
         crashCountdown = operations;
     }
 
-    /**
-     * What is to fail next.
-     *
-     * @return for this disk
-     */
+    /** Returns the controls for failing upcoming operations. */
     public DiskFaults faults() {
         return faults;
     }
 
-    /**
-     * Breaks what lies still on the platter.
-     *
-     * @return for this disk
-     */
+    /** Returns the controls for corrupting stored data. */
     public DiskDamage damage() {
         return new DiskDamage(this, counts);
     }
@@ -143,11 +131,7 @@ public final class SimDisk implements LogDevice {
         return copies;
     }
 
-    /**
-     * Whether new files are refused, and writes that make a file longer.
-     *
-     * @param isFull true while there is no room
-     */
+    /** Sets whether the disk is full, so that files can be neither created nor extended. */
     public void full(boolean isFull) {
         full = isFull;
     }
@@ -162,7 +146,7 @@ public final class SimDisk implements LogDevice {
         return free;
     }
 
-    /** Lets go of the data directory, as the end of a process does by itself. */
+    /** Releases the lock on the data directory, as a process exit does. */
     void unlock() {
         locked = false;
     }
@@ -174,7 +158,7 @@ public final class SimDisk implements LogDevice {
         full = false;
     }
 
-    /** What this disk has refused its present process so that nothing can be proven any more; null if nothing. */
+    /** Returns the error after which the current process cannot rely on durability, or null. */
     @Nullable
     String broken() {
         return broken;
@@ -192,16 +176,12 @@ public final class SimDisk implements LogDevice {
         return names;
     }
 
-    /** Number of the last force that made batches durable. */
+    /** Returns the number of the last fsync that made batches durable. */
     long epoch() {
         return epoch;
     }
 
-    /**
-     * The node stopped.
-     *
-     * @param loss what that does to operations that were not forced
-     */
+    /** Applies the effect of a crash to the unsynced operations. */
     public void stop(Loss loss) {
         crashCountdown = -1;
         if (loss == Loss.NONE) {
@@ -285,7 +265,7 @@ public final class SimDisk implements LogDevice {
         if (full && size > 0) {
             counts.add("disk: files refused on a full disk");
             if (random.nextBoolean()) {
-                // there was room for its beginning, which stays until somebody deletes it
+                // Only part of the file fits. It remains until it is deleted.
                 SimFile part = new SimFile(random.nextInt((int) size / 512) * 512);
                 names.put(name, part);
                 changes.add(new Change(null, name, part));
@@ -451,14 +431,14 @@ public final class SimDisk implements LogDevice {
                 epoch++;
                 file.force(epoch);
             } else {
-                // not behind other batches yet
+                // No later batch proves this write durable yet.
                 file.force(epoch + 1);
             }
         }
 
         @Override
         public void close() {
-            // closing forces nothing
+            // Closing does not fsync.
         }
     }
 }

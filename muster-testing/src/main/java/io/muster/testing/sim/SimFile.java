@@ -17,13 +17,7 @@ final class SimFile {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Pending(int position, byte[] bytes) {}
 
-    /**
-     * A write that is on the platter.
-     *
-     * @param position where
-     * @param bytes how many
-     * @param epoch which force brought it there
-     */
+    /** A durable write: its offset, its length and the number of its fsync. */
     record Landed(int position, int bytes, long epoch) {
         boolean overlaps(int from, int length) {
             return position < from + length && from < position + bytes;
@@ -31,17 +25,17 @@ final class SimFile {
     }
 
     private byte[] cache;
-    private byte[] platter;
+    private byte[] stored;
     private final List<Pending> pending = new ArrayList<>();
     private final List<Landed> landed = new ArrayList<>();
     private final BitSet unreadable = new BitSet();
-    // what was not forced may be missing at the end
+    // The size at the last fsync. A crash may lose anything beyond it.
     private int forcedSize;
     private boolean grows;
 
     SimFile(int size) {
         cache = new byte[size];
-        platter = new byte[size];
+        stored = new byte[size];
         grows = size == 0;
     }
 
@@ -53,7 +47,7 @@ final class SimFile {
     SimFile copy() {
         SimFile copy = new SimFile(0);
         copy.cache = cache.clone();
-        copy.platter = cache.clone();
+        copy.stored = cache.clone();
         copy.forcedSize = cache.length;
         copy.grows = grows;
         return copy;
@@ -66,14 +60,14 @@ final class SimFile {
         }
         if (position + bytes > cache.length) {
             cache = Arrays.copyOf(cache, position + bytes);
-            platter = Arrays.copyOf(platter, position + bytes);
+            stored = Arrays.copyOf(stored, position + bytes);
         }
         byte[] copy = new byte[bytes];
         source.get(copy);
         System.arraycopy(copy, 0, cache, position, bytes);
         pending.add(new Pending(position, copy));
         if (!unreadable.isEmpty() && bytes > 0) {
-            // a disk puts another sector in the place of one that it is to write
+            // A disk remaps a bad sector when it is written.
             unreadable.clear(position / SECTOR, (position + bytes - 1) / SECTOR + 1);
         }
     }
@@ -95,27 +89,27 @@ final class SimFile {
         return bytes;
     }
 
-    /** Whether the last write that waits is of whole sectors, as batches are. One that takes a footer away is not. */
+    /** Returns whether the last pending write covers whole sectors, as a batch does and a footer removal does not. */
     boolean awaitsBatch() {
         return !pending.isEmpty() && pending.getLast().bytes.length % SECTOR == 0;
     }
 
     void force(long epoch) {
         for (Pending each : pending) {
-            System.arraycopy(each.bytes, 0, platter, each.position, each.bytes.length);
+            System.arraycopy(each.bytes, 0, stored, each.position, each.bytes.length);
             landed.add(new Landed(each.position, each.bytes.length, epoch));
         }
         pending.clear();
         forcedSize = cache.length;
     }
 
-    /** What a failed force leaves behind. */
+    /** Applies the effect of a failed fsync. */
     void failForce(DiskFaults.ForceFailure kind) {
         for (Pending each : pending) {
             int at = each.position;
             switch (kind) {
-                case PAGES_DROPPED -> System.arraycopy(platter, at, cache, at, each.bytes.length);
-                case PAGES_WRITTEN -> System.arraycopy(each.bytes, 0, platter, at, each.bytes.length);
+                case PAGES_DROPPED -> System.arraycopy(stored, at, cache, at, each.bytes.length);
+                case PAGES_WRITTEN -> System.arraycopy(each.bytes, 0, stored, at, each.bytes.length);
                 case PAGES_MARKED_CLEAN -> {}
             }
         }
@@ -129,7 +123,7 @@ final class SimFile {
             switch (fate) {
                 case 0 -> {
                     counts.add("disk: writes kept unforced");
-                    System.arraycopy(each.bytes, 0, platter, each.position, each.bytes.length);
+                    System.arraycopy(each.bytes, 0, stored, each.position, each.bytes.length);
                 }
                 case 1 -> counts.add("disk: writes lost");
                 default -> {
@@ -138,35 +132,35 @@ final class SimFile {
                 }
             }
         }
-        int unforced = platter.length - forcedSize;
+        int unforced = stored.length - forcedSize;
         if (unforced > 0 && (losesAll || random.nextBoolean())) {
             int kept = losesAll ? 0 : random.nextInt(unforced / SECTOR + 1) * SECTOR;
-            platter = Arrays.copyOf(platter, forcedSize + kept);
+            stored = Arrays.copyOf(stored, forcedSize + kept);
         }
-        if (!pending.isEmpty() || cache.length != platter.length || !Arrays.equals(cache, platter)) {
-            cache = platter.clone();
+        if (!pending.isEmpty() || cache.length != stored.length || !Arrays.equals(cache, stored)) {
+            cache = stored.clone();
         }
         pending.clear();
-        forcedSize = platter.length;
+        forcedSize = stored.length;
     }
 
-    /** Some of the sectors get there. */
+    /** Persists a random subset of a write's sectors. */
     private void tear(Pending write, SplittableRandom random) {
         int end = write.position + write.bytes.length;
         for (int from = write.position; from < end; from = (from / SECTOR + 1) * SECTOR) {
             int to = Math.min(end, (from / SECTOR + 1) * SECTOR);
             if (random.nextBoolean()) {
-                System.arraycopy(write.bytes, from - write.position, platter, from, to - from);
+                System.arraycopy(write.bytes, from - write.position, stored, from, to - from);
             }
         }
     }
 
-    /** The writes that forces have brought to the platter, in their order. */
+    /** Returns the fsynced writes in order. */
     List<Landed> landed() {
         return landed;
     }
 
-    /** Whether nothing that waits for a force, and nothing that a force since an epoch has written, is there. */
+    /** Returns whether a range overlaps neither a pending write nor one fsynced since the epoch. */
     boolean isOlderThan(long epoch, int position, int bytes) {
         return pending.stream()
                         .noneMatch(each ->
@@ -174,9 +168,9 @@ final class SimFile {
                 && landed.stream().noneMatch(each -> each.epoch >= epoch && each.overlaps(position, bytes));
     }
 
-    /** A bit of the platter is another one; the page cache shows it as well, unless a write waits there. */
+    /** Flips a stored bit, and the cached one unless a pending write covers it. */
     void flip(int position, int bit) {
-        byte[] flipped = {(byte) (platter[position] ^ 1 << bit)};
+        byte[] flipped = {(byte) (stored[position] ^ 1 << bit)};
         rot(position, flipped);
     }
 
@@ -184,16 +178,16 @@ final class SimFile {
         unreadable.set(position / SECTOR);
     }
 
-    /** What the platter holds. */
-    byte[] platter(int position, int bytes) {
-        return Arrays.copyOfRange(platter, position, position + bytes);
+    /** Returns the durable content of a range. */
+    byte[] stored(int position, int bytes) {
+        return Arrays.copyOfRange(stored, position, position + bytes);
     }
 
-    /** Changes the platter behind the back of everybody, and what the page cache shows of it. */
+    /** Silently corrupts the durable content and its cached copy. */
     void rot(int position, byte[] bytes) {
         for (int i = 0; i < bytes.length; i++) {
             int at = position + i;
-            platter[at] = bytes[i];
+            stored[at] = bytes[i];
             if (pending.stream().noneMatch(each -> each.position <= at && at < each.position + each.bytes.length)) {
                 cache[at] = bytes[i];
             }

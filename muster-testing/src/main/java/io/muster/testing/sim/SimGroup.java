@@ -43,7 +43,7 @@ public final class SimGroup {
         return replicas.get(node);
     }
 
-    /** Whether a node has let go of it for good. */
+    /** Returns whether any node has deleted this group. */
     boolean isDeleted() {
         return replicas.stream().anyMatch(SimReplica::isForgotten);
     }

@@ -33,10 +33,10 @@ public final class SimHost {
         }
         node.world().found(groups.keySet());
         AtomicReference<@Nullable MusterException> refusal = new AtomicReference<>();
-        SimRun life = new SimRun(node, List.of());
-        node.begin(life, () -> {
+        SimRun incarnation = new SimRun(node, List.of());
+        node.begin(incarnation, () -> {
             try {
-                life.boot(config, groups, schema);
+                incarnation.boot(config, groups, schema);
             } catch (MusterException refused) {
                 refusal.set(refused);
                 throw refused;

@@ -17,7 +17,7 @@ final class SimLink {
     final Stream[] streams = {new Stream(), new Stream()};
     final long[] lastNotice = new long[SimNetwork.LANES];
 
-    void mend() {
+    void heal() {
         cut = false;
         extraDelay = 0;
         bytesPerMilli = 0;

@@ -21,7 +21,7 @@ final class SimLog implements LogStore {
     private final LogStore log;
     private final TreeMap<Integer, Long> written = new TreeMap<>();
     private final List<Integer> seen = new ArrayList<>();
-    // a unit that a full disk did not let in is given again
+    // The last write batch, which is submitted again after a full disk rejected it.
     private List<Write> given = List.of();
 
     SimLog(SimNode node, LogStore log) {
@@ -44,7 +44,7 @@ final class SimLog implements LogStore {
                     found.add(entry.term(), Ledger.chain(found.hashAt(found.last()), entry));
                 }
             }
-            // the node takes what is thrown here for a failure of its log
+            // The node would mistake an exception here for a log failure.
             node.guarded(() -> node.replica(group).recovered(found, restored));
         }
         return restored;
@@ -55,7 +55,7 @@ final class SimLog implements LogStore {
         for (Write write : unit) {
             SimReplica replica = node.replica(write.group());
             if (!replica.stepping() && !unit.equals(given)) {
-                // the first configuration, which no replica has asked for
+                // The bootstrap configuration is written without a replica step.
                 replica.journal().issue(write);
             }
             if (write instanceof Write.CompactPrefix) {
@@ -69,7 +69,7 @@ final class SimLog implements LogStore {
 
     @Override
     public void forget(int group) {
-        // it may stop on the way
+        // Record this first, because the node may crash during the operation.
         if (group < 0) {
             node.replica(group).forgotten();
         } else {

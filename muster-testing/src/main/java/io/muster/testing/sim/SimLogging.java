@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SimLogging {
     private static final ThreadLocal<@Nullable SimNode> SPEAKER = new ThreadLocal<>();
     private static final ThreadLocal<Boolean> PRINT_NEXT = ThreadLocal.withInitial(() -> false);
-    // kept here: the platform forgets the filter of a logger that nobody holds
+    // Strong references: a logger that is garbage collected loses its filter.
     private static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("io.muster.node"),
             Logger.getLogger("io.muster.log"),
@@ -46,7 +46,7 @@ final class SimLogging {
         PRINT_NEXT.set(true);
     }
 
-    /** Whose lines come next on this thread; null for real nodes. */
+    /** Attributes this thread's log output to a simulated node, or to none if null. */
     static void speaking(@Nullable SimNode node) {
         SPEAKER.set(node);
     }

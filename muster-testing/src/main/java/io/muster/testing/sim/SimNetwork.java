@@ -15,18 +15,10 @@ import java.util.SplittableRandom;
 public final class SimNetwork {
     /** A node as the network sees it. */
     public interface Station {
-        /**
-         * Whether it takes part.
-         *
-         * @return true while it runs
-         */
+        /** Returns whether the node is running. */
         boolean running();
 
-        /**
-         * Whether it is paused, and says nothing.
-         *
-         * @return true while it stands still
-         */
+        /** Returns whether the node is paused. */
         boolean still();
 
         /**
@@ -55,18 +47,13 @@ public final class SimNetwork {
          */
         void connection(int peer, int lane, boolean made);
 
-        /**
-         * A connection is about to be made.
-         *
-         * @param peer index of the other end
-         * @return whether both ends let each other in
-         */
+        /** Runs the handshake with a peer and returns whether both ends accept it. */
         default boolean greets(int peer) {
             return true;
         }
     }
 
-    /** Decides about single frames, for scripts. */
+    /** Selects frames to drop in a scenario. */
     @FunctionalInterface
     public interface Filter {
         /**
@@ -105,7 +92,7 @@ public final class SimNetwork {
     private long framesSent;
 
     /**
-     * A network without stations.
+     * Creates a network with no nodes attached.
      *
      * @param nodes how many will join
      * @param scheduler time
@@ -130,20 +117,12 @@ public final class SimNetwork {
         }
     }
 
-    /**
-     * Adds the next station.
-     *
-     * @param station gets the next index
-     */
+    /** Attaches a node under the next index. */
     public void join(Station station) {
         stations.add(station);
     }
 
-    /**
-     * Changes the weather on all links.
-     *
-     * @param next the new weather
-     */
+    /** Sets the delay, loss and duplication of all links. */
     public void weather(Weather next) {
         weather = next;
         notes.weather(next);
@@ -162,12 +141,11 @@ public final class SimNetwork {
     }
 
     /**
-     * Makes one direction narrow: frames queue up behind each other. When it gets wide again, connections in which some
-     * still wait break, so that the fault ends when it is said to.
+     * Throttles one direction. Removing the limit resets connections with a backlog, so that the fault ends at once.
      *
      * @param from sender
      * @param to receiver
-     * @param bytesPerMilli what it carries, 0 for any amount
+     * @param bytesPerMilli the rate limit, or 0 for none
      */
     public void narrow(int from, int to, long bytesPerMilli) {
         links[from][to].bytesPerMilli = bytesPerMilli;
@@ -177,7 +155,7 @@ public final class SimNetwork {
         }
     }
 
-    /** What has queued up in a narrow link would take its time although the link is wide: its connection breaks. */
+    /** Resets connections whose backlog from throttling would otherwise still delay frames. */
     private void unblock(int from, int to) {
         for (int lane = 0; lane < LANES; lane++) {
             if (links[from][to].streams[lane].freeAt > scheduler.now()) {
@@ -198,16 +176,11 @@ public final class SimNetwork {
         notes.clog(from, to, until);
     }
 
-    /**
-     * How long nothing can have come from a node: with their connections intact, nodes say something all the time.
-     *
-     * @param from sender
-     * @param to receiver
-     * @return microseconds
-     */
+    /** Returns the microseconds since one node could last hear another, assuming continuous keep-alives. */
     long silence(int from, int to) {
         SimLink link = links[from][to];
-        // who lost its power and is back says nothing on the old connection, though the other end still has it
+        // After a power loss, a restarted node sends nothing on the old connection, although its peer still has it
+        // open.
         boolean speaks = pairs[CONTROL][from][to].connected
                 && stations.get(from).running()
                 && !link.cut
@@ -233,12 +206,7 @@ public final class SimNetwork {
         filters.clear();
     }
 
-    /**
-     * Cuts one direction. Frames vanish, nobody is told.
-     *
-     * @param from sender
-     * @param to receiver
-     */
+    /** Silently drops all frames in one direction. */
     public void cut(int from, int to) {
         links[from][to].cut = true;
         notes.cut(from, to);
@@ -273,11 +241,11 @@ public final class SimNetwork {
         connect(a, b, lane);
     }
 
-    /** Mends all cuts and slow links. */
+    /** Restores all cut and slow links. */
     public void heal() {
         for (SimLink[] row : links) {
             for (SimLink link : row) {
-                link.mend();
+                link.heal();
             }
         }
         notes.heal();
@@ -299,11 +267,7 @@ public final class SimNetwork {
         return links[from][to].cut;
     }
 
-    /**
-     * A node runs from now on.
-     *
-     * @param node its index
-     */
+    /** Connects a node that has started. */
     public void started(int node) {
         for (int other = 0; other < stations.size(); other++) {
             if (other != node) {
@@ -354,7 +318,7 @@ public final class SimNetwork {
         Pair pair = pairs[lane][a][b];
         boolean open = !links[a][b].cut && !links[b][a].cut;
         if (!stations.get(a).running() || !stations.get(b).running()) {
-            // whoever is down asks again when it starts
+            // A node that is down reconnects when it starts.
             pair.connecting = false;
         } else if (pair.connected) {
             pair.connecting = false;
@@ -362,7 +326,7 @@ public final class SimNetwork {
             pair.connecting = false;
             pair.connected = true;
             pair.epoch++;
-            // an end that was not told of the break learns it with this
+            // This also informs an end that did not notice the disconnection.
             tell(a, b, lane, true);
             tell(b, a, lane, true);
         } else {
@@ -388,7 +352,7 @@ public final class SimNetwork {
      * @param to receiver
      * @param lane {@link #CONTROL} or {@link #BULK}
      * @param frame bytes, not changed afterwards
-     * @return false if there was no room for it
+     * @return false if the link is at capacity
      */
     public boolean send(int from, int to, int lane, byte[] frame) {
         framesSent++;
@@ -412,8 +376,7 @@ public final class SimNetwork {
             return true;
         }
         dispatch(from, to, lane, frame);
-        // a call or an answer travels on one connection, which never gives anything twice: callers rely on that when
-        // they are told that a call has left nothing behind
+        // Calls and their replies are never duplicated, as on TCP. A definite failure relies on that.
         if (lane == CONTROL && draw(weather.doublePermille())) {
             counts.add("frames doubled");
             dispatch(from, to, lane, frame);

@@ -63,38 +63,22 @@ public final class SimNode {
         return index;
     }
 
-    /**
-     * Number by which the core knows it.
-     *
-     * @return node key
-     */
+    /** Returns the node key. */
     public long key() {
         return key;
     }
 
-    /**
-     * Name for people.
-     *
-     * @return such as {@code n1}
-     */
+    /** Returns the display name, such as {@code n1}. */
     public String name() {
         return "n" + (index + 1);
     }
 
-    /**
-     * Whether it takes part.
-     *
-     * @return true while its loop lives
-     */
+    /** Returns whether the node's event loop is running. */
     public boolean running() {
         return run != null && !run.over();
     }
 
-    /**
-     * Whether it is paused, and says nothing.
-     *
-     * @return true while it stands still
-     */
+    /** Returns whether the node is paused. */
     public boolean still() {
         return slowness.pausedUntil() > world.scheduler().now();
     }
@@ -103,62 +87,37 @@ public final class SimNode {
         return incarnation;
     }
 
-    /**
-     * State of the replica of its first group.
-     *
-     * @return of the last run if it does not run
-     */
+    /** Returns the last known state of the first group's replica, even if the node is down. */
     public Status status() {
         return replicas.get(0).status();
     }
 
-    /**
-     * One of its groups as checkers see it.
-     *
-     * @param group number of the group, from 0
-     * @return the same for all runs
-     */
+    /** Returns the checkers' view of a group, numbered from 0. It stays valid across restarts. */
     public NodeView view(int group) {
         return replicas.get(group);
     }
 
-    /** The replica with an id of production. */
+    /** Returns the replica with the given production group id. */
     SimReplica replica(int id) {
         return replicas.withId(id);
     }
 
-    /**
-     * Its disk, to break it.
-     *
-     * @return the same one for all runs
-     */
+    /** Returns the disk, which persists across restarts. */
     public SimDisk disk() {
         return disk;
     }
 
-    /**
-     * Its data directory as a whole.
-     *
-     * @return the same one for all runs
-     */
+    /** Returns the controls for wiping or rolling back the data directory. */
     public SimData data() {
-        return new SimData(this, replicas.lasting());
+        return new SimData(this, replicas.staticReplicas());
     }
 
-    /**
-     * How slow it is, to change it.
-     *
-     * @return the same one for all runs
-     */
+    /** Returns the controls for disk and state machine latency. */
     public Slowness slowness() {
         return slowness;
     }
 
-    /**
-     * What has gone wrong with its disk last.
-     *
-     * @return why a start was refused or the log thread ended; empty if nothing has gone wrong so far
-     */
+    /** Returns the last disk error that prevented a start or ended the log thread, or an empty string. */
     public String trouble() {
         return trouble;
     }
@@ -216,17 +175,13 @@ public final class SimNode {
         slowness.pause(world.scheduler().now() + micros);
     }
 
-    /** Goes on if it is paused. */
+    /** Resumes the node if it is paused. */
     public void resume() {
         slowness.resume();
         Optional.ofNullable(run).ifPresent(SimRun::wakeAll);
     }
 
-    /**
-     * Its disk does not answer before a time.
-     *
-     * @param until simulated time
-     */
+    /** Stalls the disk until the given simulated time. */
     public void stallDisk(long until) {
         note(until == 0 ? "disk resumes" : "disk stalls until " + until / 1_000 + " ms");
         slowness.stall(until);
@@ -234,24 +189,24 @@ public final class SimNode {
     }
 
     /**
-     * Stops it at a place that it comes by.
+     * Arms a crash at a failpoint.
      *
-     * @param place where
-     * @param passes how often it gets past before
-     * @param loss what becomes of unforced writes
+     * @param place the failpoint
+     * @param passes number of passes before the crash
+     * @param loss the effect on unsynced writes
      */
     public void crashAt(Failpoint place, int passes, SimDisk.Loss loss) {
         trap.set(place, passes, loss);
     }
 
-    /** Comes through wherever it was to stop. */
+    /** Cancels planned crashes, disk faults and added latency. */
     public void disarm() {
         trap.clear();
         disk.repair();
         slowness.end();
     }
 
-    /** Comes by a place; stops there if it is to. */
+    /** Counts a pass through a failpoint, and crashes if it is armed. */
     void pass(Failpoint place) {
         world.hit(place);
         if (trap.springs(place)) {
@@ -261,9 +216,9 @@ public final class SimNode {
     }
 
     /**
-     * Stops at once.
+     * Crashes the node immediately.
      *
-     * @param loss what becomes of unforced writes; a power loss is noticed by nobody else
+     * @param loss the effect on unsynced writes; peers are not notified of a power loss
      */
     public void crash(SimDisk.Loss loss) {
         if (run == null && !starting) {
@@ -297,12 +252,7 @@ public final class SimNode {
         Optional.ofNullable(run).ifPresent(SimRun::settle);
     }
 
-    /**
-     * Stops while its log thread is in the middle of a unit: written, and not forced yet. Without such a unit it just
-     * stops.
-     *
-     * @param loss what becomes of the unit
-     */
+    /** Crashes the node between the write and the fsync of a batch, or immediately if no batch is pending. */
     public void crashInForce(SimDisk.Loss loss) {
         SimRun now = run;
         SimWorker log = now == null ? null : now.busyLog();
@@ -319,7 +269,7 @@ public final class SimNode {
     /** Starts unless it runs: recovers its log and takes part from then on. */
     public void start() {
         if (run != null && !running() && !stopping) {
-            // its process is of no use any more: somebody ends it
+            // The event loop has ended, so kill the process as a supervisor would.
             crash(SimDisk.Loss.NONE);
         }
         if (run != null || starting) {
@@ -336,7 +286,7 @@ public final class SimNode {
 
     private void boot() {
         List<SimState> fresh = new ArrayList<>();
-        for (int group = 0; group < replicas.lasting().size(); group++) {
+        for (int group = 0; group < replicas.staticReplicas().size(); group++) {
             fresh.add(states.fresh(this, group));
         }
         SimRun next = new SimRun(this, fresh);
@@ -344,12 +294,12 @@ public final class SimNode {
         starting = false;
     }
 
-    /** Begins a life. */
+    /** Starts a new incarnation. */
     void begin(SimRun next, Runnable boot) {
         clock.restart(random.nextLong());
-        replicas.lasting().forEach(SimReplica::starting);
+        replicas.staticReplicas().forEach(SimReplica::starting);
         world.starting(index);
-        slowness.reborn();
+        slowness.restarted();
         run = next;
         incarnation++;
         enter(next, () -> {
@@ -367,7 +317,9 @@ public final class SimNode {
         });
     }
 
-    /** Stops in order, as far as its time for that allows. Never from within an event: it lets time pass. */
+    /**
+     * Stops the node gracefully, within its shutdown timeout. Advances time, so it must not be called from an event.
+     */
     public void stop() {
         SimRun now = run;
         RunningNode node = now == null ? null : now.running();
@@ -405,11 +357,7 @@ public final class SimNode {
         return world.scheduler();
     }
 
-    /**
-     * Its two clocks, to make them wrong.
-     *
-     * @return the same ones for all runs
-     */
+    /** Returns the clocks, for injecting drift and jumps. */
     public SimClock clock() {
         return clock;
     }
@@ -423,21 +371,21 @@ public final class SimNode {
         return 1 + random.nextLong(world.options().pace().handover());
     }
 
-    /** Whether a life is not over yet. */
-    boolean lives(SimRun life) {
-        return life == run;
+    /** Returns whether the given incarnation is the current one. */
+    boolean isCurrent(SimRun expected) {
+        return expected == run;
     }
 
-    /** Does something on this node, unless the life that it belongs to is over. The machine may stop on the way. */
-    void enter(SimRun life, Runnable action) {
-        if (!lives(life)) {
+    /** Runs an action unless its incarnation has ended. The node may crash during the action. */
+    void enter(SimRun expected, Runnable action) {
+        if (!isCurrent(expected)) {
             return;
         }
         world.speaking(this);
         try {
             action.run();
         } catch (SimCrash crash) {
-            if (lives(life)) {
+            if (isCurrent(expected)) {
                 note(String.valueOf(crash.getMessage()));
                 starting = true;
                 crash(trap.loss());
@@ -465,21 +413,12 @@ public final class SimNode {
         return answer.isEmpty() ? null : answer.getFirst();
     }
 
-    /**
-     * Runs a check where what it throws would be caught on the way, as in the continuation of a future: it ends the
-     * simulation all the same.
-     *
-     * @param check what to run
-     */
+    /** Runs a check whose failure ends the simulation, even where an exception would be swallowed, as in a future. */
     public void guarded(Runnable check) {
         world.scheduler().guarded(check);
     }
 
-    /**
-     * Counts something that happened here.
-     *
-     * @param what name
-     */
+    /** Increments the named counter. */
     public void count(String what) {
         world.counts().add(what);
     }

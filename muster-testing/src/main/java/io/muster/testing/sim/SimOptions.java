@@ -44,22 +44,17 @@ public record SimOptions(
     /**
      * How long things take on a node, in microseconds.
      *
-     * @param forceMin shortest force
-     * @param forceSpread uniformly drawn on top
-     * @param handover most that a hop between two threads takes
-     * @param apply most that applying a batch takes
+     * @param forceMin minimum duration of an fsync
+     * @param forceSpread maximum random addition to that duration
+     * @param handover maximum latency of a hand-off between threads
+     * @param apply maximum time to apply a batch
      */
     public record Pace(long forceMin, long forceSpread, long handover, long apply) {
-        /** A good disk. */
+        /** The latencies of a fast machine. */
         public static final Pace FAST = new Pace(200, 800, 200, 300);
     }
 
-    /**
-     * The same with another number of voters.
-     *
-     * @param voters how many
-     * @return the options
-     */
+    /** Returns a copy with the given number of voters. */
     public SimOptions withNodes(int voters) {
         return new SimOptions(
                 voters,
@@ -74,78 +69,43 @@ public record SimOptions(
                 witness);
     }
 
-    /**
-     * The same with another number of groups.
-     *
-     * @param count how many
-     * @return the options
-     */
+    /** Returns a copy with the given number of groups. */
     public SimOptions withGroups(int count) {
         return new SimOptions(
                 nodes, count, tickMicros, timing, limits, segmentBytes, sessionMillis, snapshotEntries, pace, witness);
     }
 
-    /**
-     * The same with other heartbeats and elections.
-     *
-     * @param ticks in ticks
-     * @return the options
-     */
+    /** Returns a copy with the given heartbeat and election timing. */
     public SimOptions withTiming(ElectionTiming ticks) {
         return new SimOptions(
                 nodes, groups, tickMicros, ticks, limits, segmentBytes, sessionMillis, snapshotEntries, pace, witness);
     }
 
-    /**
-     * The same with other bounds.
-     *
-     * @param bounds of what is in flight
-     * @return the options
-     */
+    /** Returns a copy with the given flow-control limits. */
     public SimOptions withLimits(ReplicationLimits bounds) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, bounds, segmentBytes, sessionMillis, snapshotEntries, pace, witness);
     }
 
-    /**
-     * The same with another life of sessions.
-     *
-     * @param millis idle time after which the session of a node is forgotten
-     * @return the options
-     */
+    /** Returns a copy with the given idle timeout of sessions. */
     public SimOptions withSessionMillis(long millis) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, millis, snapshotEntries, pace, witness);
     }
 
-    /**
-     * The same with other snapshots.
-     *
-     * @param entries number of entries after which a state is written out
-     * @return the options
-     */
+    /** Returns a copy with the given number of entries between snapshots. */
     public SimOptions withSnapshots(long entries) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, sessionMillis, entries, pace, witness);
     }
 
-    /**
-     * The same with a node that keeps no state.
-     *
-     * @param number which one, from 1; 0 for none
-     * @return the options
-     */
+    /** Returns a copy in which the given node, numbered from 1, is a witness; 0 means none. */
     public SimOptions withWitness(int number) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, sessionMillis, snapshotEntries, pace, number);
     }
 
-    /**
-     * Whether a node keeps no state.
-     *
-     * @param node which one
-     * @return true for the witness
-     */
+    /** Returns whether the node is the witness. */
     public boolean isWitness(SimNode node) {
         return node.index() + 1 == witness;
     }

@@ -11,7 +11,7 @@ final class SimPort implements SimNetwork.Station {
         this.node = node;
     }
 
-    /** Hands a frame to the network; false if there was no room. */
+    /** Sends a frame. Returns false if the link is at capacity. */
     boolean send(int to, int lane, byte[] frame) {
         node.world().trace().mix(Arrays.hashCode(frame));
         return node.world().network().send(node.index(), to, lane, frame);
@@ -55,11 +55,11 @@ final class SimPort implements SimNetwork.Station {
         return admitted[0];
     }
 
-    private void hear(Consumer<SimTransport> news) {
+    private void hear(Consumer<SimTransport> event) {
         SimRun now = node.run();
         SimTransport connections = now == null ? null : now.connections();
         if (now != null && connections != null) {
-            news.accept(connections);
+            event.accept(connections);
             node.enter(now, now::loopTurn);
         }
     }

@@ -16,11 +16,7 @@ public final class SimRecovery {
     private Map<String, String> keys = Map.of();
     private boolean forced;
 
-    /**
-     * Changes nothing yet.
-     *
-     * @param world the simulation
-     */
+    /** Creates the recovery controls of a simulation. */
     public SimRecovery(SimWorld world) {
         this.world = world;
     }

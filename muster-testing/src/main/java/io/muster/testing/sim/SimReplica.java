@@ -96,7 +96,7 @@ final class SimReplica implements NodeView {
     }
 
     void recovered(Ledger found, Restored restored) {
-        // a term without entries is still something: the node has stopped before it could forget
+        // A term without entries means that the node stopped before it had deleted the group.
         if (forgotten && found.last() == 0 && restored.hardState().term() == 0) {
             journal.become(new Journal(group.committed()));
         }
@@ -159,7 +159,7 @@ final class SimReplica implements NodeView {
         }
     }
 
-    /** Whether its group is silent, as far as it knows: then its quorum is in contact until further notice. */
+    /** Returns whether the replica is quiescent, which its status shows as a quorum contact in the future. */
     boolean rests() {
         return status.quorumContact() > tick;
     }
@@ -216,7 +216,7 @@ final class SimReplica implements NodeView {
         group.checkers().reading(this, index, applied);
     }
 
-    /** Callers run beside the steps of the loop, so what breaks here would end a future only. */
+    /** Checks a read on the caller's path, where an unguarded violation would only fail a future. */
     void known(Consistency level) {
         node.guarded(() -> group.checkers().known(this, level));
     }

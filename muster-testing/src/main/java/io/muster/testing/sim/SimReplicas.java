@@ -8,38 +8,39 @@ import java.util.List;
 /** The replicas of one node, indexed by simulation group number and by production group id. */
 final class SimReplicas {
     private final SimNode node;
-    private final List<SimReplica> lasting = new ArrayList<>();
-    // The production id of each lasting replica.
+    private final List<SimReplica> staticReplicas = new ArrayList<>();
+    // The production id of each static group.
     private int[] ids = {};
 
     SimReplicas(SimNode node) {
         this.node = node;
     }
 
-    /** Takes part in a group that lasts as long as the node. */
+    /** Adds a replica of a static group. */
     void join(SimGroup group) {
         SimReplica replica = new SimReplica(node, group);
-        lasting.add(replica);
+        staticReplicas.add(replica);
         group.join(replica);
-        List<String> names = lasting.stream().map(each -> each.group().name()).toList();
+        List<String> names =
+                staticReplicas.stream().map(each -> each.group().name()).toList();
         ids = GroupIds.of(names).values().stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** Those that were joined, in that order. */
-    List<SimReplica> lasting() {
-        return Collections.unmodifiableList(lasting);
+    /** Returns the replicas of the static groups, in the order added. */
+    List<SimReplica> staticReplicas() {
+        return Collections.unmodifiableList(staticReplicas);
     }
 
-    /** The one that was joined as this number, from 0. */
+    /** Returns the replica of a static group, numbered from 0. */
     SimReplica get(int group) {
-        return lasting.get(group);
+        return staticReplicas.get(group);
     }
 
     /** Returns the replica with an id of production. Nodes open their groups in different orders, and may lack some. */
     SimReplica withId(int id) {
         for (int i = 0; i < ids.length; i++) {
             if (ids[i] == id) {
-                return lasting.get(i);
+                return staticReplicas.get(i);
             }
         }
         return node.world().created(id).replica(node.index());

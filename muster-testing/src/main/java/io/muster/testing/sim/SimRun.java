@@ -83,7 +83,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         boot(node.world().config(node), handlers, 0);
     }
 
-    /** The same with state machines of somebody else. */
+    /** Starts the production node with the given configuration and state machines. */
     void boot(MusterConfig config, Map<String, CommandHandler> handlers, long schema) {
         running = new RuntimeFactory(this).start(config, handlers, node.world().kinds(), schema, Storage.STANDARD);
     }
@@ -152,7 +152,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         later(node.hop() * ANSWER_TURNS, task);
     }
 
-    /** Runs something later unless this life is over by then; when the node stands still, when it goes on. */
+    /** Schedules a task. It is deferred while the node is paused, and dropped if this incarnation ends. */
     private void later(long micros, Runnable task) {
         node.scheduler().after(micros, () -> {
             long still = node.slowness().pausedUntil() - node.scheduler().now();
@@ -278,7 +278,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
     }
 
-    /** Something has come over the network: the loop was waiting for it. */
+    /** Runs the event loop now, because network input has arrived. */
     void loopTurn() {
         if (loop != null) {
             loop.turnNow();
@@ -297,7 +297,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
     }
 
-    /** All duties look for work: after a pause, or when a disk that hung goes on. */
+    /** Wakes all workers after a pause or a disk stall. */
     void wakeAll() {
         for (SimWorker worker : workers) {
             worker.again();
@@ -318,7 +318,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         return null;
     }
 
-    /** Something has ended because of the disk: whoever looks for the reason must find where on the disk it is. */
+    /** Records a disk failure and checks that its message gives the location on disk. */
     void fails(String what, RuntimeException failure) {
         String text = String.valueOf(failure.getMessage());
         node.trouble(what, text);
@@ -338,7 +338,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         return loop != null && !loop.alive();
     }
 
-    /** How long it takes from waking a duty until its turn. */
+    /** Returns the latency between waking a worker and its next iteration. */
     long delayOf(Failpoint turn) {
         SimOptions.Pace pace = node.world().options().pace();
         return switch (turn) {
@@ -356,7 +356,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         };
     }
 
-    /** Until when a duty has no turn, whatever is to be done. */
+    /** Returns the time until which a pause or disk stall blocks a worker. */
     long heldUntil(Failpoint turn) {
         boolean usesDisk = turn == Failpoint.TURN_OF_LOG
                 || turn == Failpoint.TURN_OF_HOUSEKEEPER

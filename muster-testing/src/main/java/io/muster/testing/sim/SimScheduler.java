@@ -52,28 +52,18 @@ public final class SimScheduler implements InstantSource {
         return Instant.ofEpochMilli(EPOCH_MILLIS + now / 1_000);
     }
 
-    /**
-     * Runs something at a time.
-     *
-     * @param time not before now
-     * @param action what to run
-     */
+    /** Schedules an action at a virtual time. */
     public void at(long time, Runnable action) {
         events.add(Math.max(time, now), random.nextInt(), action);
     }
 
-    /**
-     * Runs something later.
-     *
-     * @param micros delay
-     * @param action what to run
-     */
+    /** Schedules an action after a delay. */
     public void after(long micros, Runnable action) {
         at(now + micros, action);
     }
 
     /**
-     * Sets an end to time: whoever waits after it gets an {@link AssertionError}. No event is changed by that.
+     * Sets a time limit after which any wait throws {@link AssertionError}. Does not affect the events.
      *
      * @param time in microseconds
      */
@@ -98,7 +88,7 @@ public final class SimScheduler implements InstantSource {
     }
 
     /**
-     * Ends the simulation after the present event: for what was found where a throw would be caught on the way.
+     * Fails the simulation after the current event. Use this where a thrown exception would be swallowed.
      *
      * @param failure thrown by {@link #runNext}
      */
@@ -139,11 +129,7 @@ public final class SimScheduler implements InstantSource {
         return true;
     }
 
-    /**
-     * Lets time pass.
-     *
-     * @param time then it is over
-     */
+    /** Runs all events up to the given time. */
     public void runUntil(long time) {
         while (runNext(time)) {
             // each event checks its invariants itself

@@ -4,22 +4,13 @@ import io.muster.spi.CommandHandler;
 
 /** The state machine of one node incarnation. It starts empty and is rebuilt from the log. */
 public interface SimState extends CommandHandler {
-    /**
-     * Looks at a key of the model.
-     *
-     * @param key number of the key
-     * @return serial of the write that set it, 0 if it is absent
-     */
+    /** Returns the serial of the write that set a key, or 0 if the key is absent. */
     long value(int key);
 
-    /**
-     * How far it has got.
-     *
-     * @return index of the last command that it has carried out, 0 if there was none
-     */
+    /** Returns the index of the last applied command, or 0. */
     long position();
 
-    /** Makes the state of a run. */
+    /** Creates the state machine of an incarnation. */
     @FunctionalInterface
     interface Factory {
         /**

@@ -16,7 +16,7 @@ final class SimTask extends Thread {
     /** How often a task may catch the crash of its process and wait again before it is abandoned. */
     private static final int CRASHES_MAX = 1_000;
 
-    private final SimRun life;
+    private final SimRun incarnation;
     private final SimNode node;
     private final Runnable body;
     private final Semaphore turn = new Semaphore(0);
@@ -33,10 +33,10 @@ final class SimTask extends Thread {
     private int crashes;
     private @Nullable SimCrash crash;
 
-    SimTask(SimRun life, String name, Runnable body) {
+    SimTask(SimRun incarnation, String name, Runnable body) {
         super(null, null, name, 0, false);
-        this.life = life;
-        this.node = life.node();
+        this.incarnation = incarnation;
+        this.node = incarnation.node();
         this.body = body;
         setDaemon(true);
     }
@@ -118,7 +118,7 @@ final class SimTask extends Thread {
         long planned = turns;
         node.scheduler().after(micros, () -> {
             if (planned == turns) {
-                node.enter(life, this::takeTurn);
+                node.enter(incarnation, this::takeTurn);
             }
         });
     }
@@ -153,7 +153,7 @@ final class SimTask extends Thread {
         awaitYield();
         hasTurn = false;
         if (ended) {
-            life.tasks().ended(this);
+            incarnation.tasks().ended(this);
         }
     }
 

@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A task waits by giving up its turn. The test's thread waits by running the scheduler.
  */
 final class SimTasks {
-    private final SimRun life;
+    private final SimRun incarnation;
     private final SimNode node;
     private final Set<SimTask> tasks = new LinkedHashSet<>();
     // Short jobs reuse their threads, because starting one costs more than most jobs.
     private final ArrayDeque<SimTask> idle = new ArrayDeque<>();
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
-    SimTasks(SimRun life, SimNode node) {
-        this.life = life;
+    SimTasks(SimRun incarnation, SimNode node) {
+        this.incarnation = incarnation;
         this.node = node;
     }
 
     /** Starts a task. After the end of the process, the returned thread never runs. */
     Thread start(String name, Runnable work, Consumer<Throwable> onFailure) {
         SimHost.onTask();
-        SimTask task = new SimTask(life, name, () -> {
+        SimTask task = new SimTask(incarnation, name, () -> {
             try {
                 work.run();
             } catch (Throwable failure) {
@@ -40,7 +40,7 @@ final class SimTasks {
                 onFailure.accept(failure);
             }
         });
-        if (!node.lives(life)) {
+        if (!node.isCurrent(incarnation)) {
             return new Thread(name);
         }
         task.start();
@@ -83,7 +83,7 @@ final class SimTasks {
         if (failure.getCause() instanceof SimCrash crash) {
             throw crash;
         }
-        if (!node.lives(life)) {
+        if (!node.isCurrent(incarnation)) {
             throw new SimCrash("a failure after the end of the process");
         }
         if (failure instanceof AssertionError || failure instanceof InvariantViolation) {
@@ -122,14 +122,14 @@ final class SimTasks {
     }
 
     private void checkAlive() {
-        if (!node.lives(life)) {
+        if (!node.isCurrent(incarnation)) {
             // The next incarnation has another clock, by which this wait would never end.
             throw new SimCrash("a wait that outlasted this incarnation");
         }
     }
 
     void sleep(long nanos) throws InterruptedException {
-        long deadline = life.nanoTime() + nanos;
+        long deadline = incarnation.nanoTime() + nanos;
         while (parkUntil(deadline)) {
             // Woken early.
         }
@@ -141,7 +141,7 @@ final class SimTasks {
             SimTask self = (SimTask) Thread.currentThread();
             var unused = future.whenComplete((value, failure) -> self.wake());
         }
-        long deadline = life.nanoTime() + nanos;
+        long deadline = incarnation.nanoTime() + nanos;
         while (!future.isDone()) {
             if (!parkUntil(deadline)) {
                 throw new TimeoutException();
@@ -157,7 +157,7 @@ final class SimTasks {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        long left = deadline - life.nanoTime();
+        long left = deadline - incarnation.nanoTime();
         if (left > 0) {
             park(left);
         }

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * per peer and keeps the contract on the order of connects, disconnects and frames.
  */
 final class SimTransport implements Transport {
-    /** What happened and was not polled yet. */
-    private sealed interface News {
+    /** A network event that has not been polled yet. */
+    private sealed interface Event {
         @SuppressWarnings("ArrayRecordComponent") // never compared
-        record Frame(int from, int lane, byte[] bytes) implements News {}
+        record Frame(int from, int lane, byte[] bytes) implements Event {}
 
-        record Connection(int peer, int lane, boolean made) implements News {}
+        record Connection(int peer, int lane, boolean made) implements Event {}
 
-        record Identity(PeerAddress address, Hello who) implements News {}
+        record Identity(PeerAddress address, Hello who) implements Event {}
     }
 
     private static final long ASK_MICROS = 3_000;
@@ -41,13 +41,13 @@ final class SimTransport implements Transport {
     private final SimRun run;
     private final TransportConfig config;
     private Set<Long> known = Set.of();
-    // addresses without a name that count now, and those that have not answered yet
+    // The current addresses without a node id, and those that have not answered yet.
     private Set<PeerAddress> unnamed = Set.of();
     private final Set<PeerAddress> asked = new HashSet<>();
     private final SimNode node;
     private final SimPort port;
     private final boolean[][] up;
-    private final ArrayDeque<News> news = new ArrayDeque<>();
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
     private @Nullable Receiver waiting;
     private FrameLimits limits = FrameLimits.DEFAULT;
     private boolean closed;
@@ -60,10 +60,10 @@ final class SimTransport implements Transport {
         this.up = new boolean[SimNetwork.LANES][node.world().nodes().size()];
     }
 
-    /** What production does in its handshake, as far as it is about members and their data. */
+    /** Performs the membership and directory id checks of the production handshake. */
     boolean admits(SimTransport other) {
         if (!known.contains(other.node.key())) {
-            // nobody talks with a node that it does not know
+            // Unknown nodes are rejected.
             return false;
         }
         Hello theirs = other.hello(Hello.CONTROL, node.key(), null);
@@ -95,10 +95,10 @@ final class SimTransport implements Transport {
                 config.door().passport(peer, theirs));
     }
 
-    /** Who is at an address that the node has no name for; asked until somebody answers. */
+    /** Probes an address until the node there identifies itself. */
     private void ask(PeerAddress address) {
         node.scheduler().after(ASK_MICROS, () -> {
-            if (closed || !unnamed.contains(address) || !node.lives(run)) {
+            if (closed || !unnamed.contains(address) || !node.isCurrent(run)) {
                 asked.remove(address);
                 return;
             }
@@ -116,7 +116,7 @@ final class SimTransport implements Transport {
             asked.remove(address);
             Hello ours = hello(Hello.PROBE, 0, null);
             there.node.enter(there.run, () -> there.config.door().asked(ours));
-            news.addLast(new News.Identity(address, there.hello(Hello.PROBE, 0, ours)));
+            events.addLast(new Event.Identity(address, there.hello(Hello.PROBE, 0, ours)));
             node.enter(run, run::loopTurn);
         });
     }
@@ -130,11 +130,11 @@ final class SimTransport implements Transport {
     }
 
     void frame(int from, int lane, byte[] bytes) {
-        news.addLast(new News.Frame(from, lane, bytes));
+        events.addLast(new Event.Frame(from, lane, bytes));
     }
 
     void connection(int peer, int lane, boolean made) {
-        news.addLast(new News.Connection(peer, lane, made));
+        events.addLast(new Event.Connection(peer, lane, made));
     }
 
     @Override
@@ -147,7 +147,7 @@ final class SimTransport implements Transport {
         run.loopSleeps(told ? 0 : Math.max(0, timeoutNanos));
     }
 
-    /** The loop has its turn: if it waits in {@link #poll}, that returns now, with whatever has come meanwhile. */
+    /** Completes a pending {@link #poll} with the events that have arrived. */
     void wake() {
         Receiver receiver = waiting;
         waiting = null;
@@ -158,18 +158,18 @@ final class SimTransport implements Transport {
 
     private boolean tell(Receiver receiver) {
         boolean told = false;
-        for (News next = news.pollFirst(); next != null; next = news.pollFirst()) {
+        for (Event next = events.pollFirst(); next != null; next = events.pollFirst()) {
             told = true;
             switch (next) {
-                case News.Frame frame -> deliver(frame, receiver);
-                case News.Connection connection -> deliver(connection, receiver);
-                case News.Identity identity -> receiver.onIdentified(identity.address, identity.who);
+                case Event.Frame frame -> deliver(frame, receiver);
+                case Event.Connection connection -> deliver(connection, receiver);
+                case Event.Identity identity -> receiver.onIdentified(identity.address, identity.who);
             }
         }
         return told;
     }
 
-    private void deliver(News.Frame frame, Receiver receiver) {
+    private void deliver(Event.Frame frame, Receiver receiver) {
         if (!up[frame.lane][frame.from]) {
             return;
         }
@@ -181,7 +181,7 @@ final class SimTransport implements Transport {
         }
     }
 
-    private void deliver(News.Connection change, Receiver receiver) {
+    private void deliver(Event.Connection change, Receiver receiver) {
         long peer = node.world().node(change.peer).key();
         boolean control = change.lane == SimNetwork.CONTROL;
         if (up[change.lane][change.peer]) {
@@ -246,7 +246,7 @@ final class SimTransport implements Transport {
 
     @Override
     public void peers(List<PeerAddress> addresses) {
-        // the simulated network has a fixed set of stations; whoever is left out is greeted anew
+        // The simulated network has a fixed set of nodes, so a removed peer just has to repeat the handshake.
         Set<Long> next = new TreeSet<>();
         addresses.stream().filter(PeerAddress::named).forEach(address -> next.add(address.key()));
         for (long key : known) {
@@ -257,7 +257,7 @@ final class SimTransport implements Transport {
         known = next;
         unnamed = new LinkedHashSet<>(addresses);
         unnamed.removeIf(PeerAddress::named);
-        // who has answered before is asked anew
+        // Addresses that answered earlier are probed again.
         unnamed.stream().filter(asked::add).forEach(this::ask);
     }
 
@@ -270,7 +270,7 @@ final class SimTransport implements Transport {
     public void close() {
         if (!closed) {
             closed = true;
-            news.clear();
+            events.clear();
             waiting = null;
             node.world().network().stopped(node.index(), false);
         }

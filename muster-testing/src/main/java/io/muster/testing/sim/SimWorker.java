@@ -27,7 +27,7 @@ final class SimWorker implements Worker {
     private boolean stopping;
     private boolean ended;
     private boolean inTurn;
-    // when somebody who woke it gets his turn, and when it wakes by itself: apart, since the second stays the same
+    // The times of the next wake-up and the next timer, kept apart because a wake-up leaves the timer unchanged.
     private long wokenAt = NEVER;
     private long timerAt = NEVER;
     private int wakes;
@@ -45,7 +45,7 @@ final class SimWorker implements Worker {
         lastTurn = run.nanoTime();
         bell.waitBy(this::sleep);
         if (!isLoop()) {
-            // the bell of the loop goes through its transport
+            // The event loop is woken through its transport instead.
             bell.wakeBy(this::wake);
         }
     }
@@ -58,12 +58,12 @@ final class SimWorker implements Worker {
         return turning == Failpoint.TURN_OF_LOG;
     }
 
-    /** The duty would wait now. */
+    /** Records how long the duty wants to wait. */
     void sleep(long nanos) {
         sleepNanos = nanos;
     }
 
-    /** Somebody has put work before the duty. */
+    /** Schedules an iteration because work was queued. */
     void wake() {
         if (started && !ended) {
             run.node().pass(handing);
@@ -100,19 +100,19 @@ final class SimWorker implements Worker {
         });
     }
 
-    /** What has kept it from its turn may be over. */
+    /** Schedules an iteration because a pause or stall may have ended. */
     void again() {
         if (started && !ended) {
             schedule(run.node().scheduler().now() + run.node().hop());
         }
     }
 
-    /** Whether it will have a turn by a time. */
+    /** Returns whether a wake-up is scheduled by the given time. */
     boolean dueBy(long time) {
         return wokenAt <= time;
     }
 
-    /** Its next turn begins now. */
+    /** Runs the next iteration now. */
     void turnNow() {
         if (started && !ended) {
             turn();
@@ -134,12 +134,12 @@ final class SimWorker implements Worker {
             inTurn = true;
             turns();
         } catch (InvariantViolation broken) {
-            // of a checker: the run is over
+            // A checker failed, which ends the simulation.
             throw broken;
         } catch (RuntimeException failure) {
             ended = true;
             if (isLoop()) {
-                // the others end by a disk or a command that fails; it has neither
+                // Other workers may fail on a disk error or a command. The event loop has no such cause.
                 throw new IllegalStateException(run.node().name() + ": the event loop failed with " + failure, failure);
             } else if (isLog()) {
                 run.fails("log thread", failure);
@@ -153,7 +153,7 @@ final class SimWorker implements Worker {
             closed.complete(true);
         } finally {
             inTurn = false;
-            // the applier sets it once for its thread, which here is everybody's
+            // The applier sets its class loader on the thread, which all workers share here.
             if (thread.getContextClassLoader() != outer) {
                 thread.setContextClassLoader(outer);
             }
@@ -184,7 +184,7 @@ final class SimWorker implements Worker {
                 return;
             }
             if (isLog()) {
-                // one unit a turn: the next takes its time as well
+                // One write batch per iteration, so that each batch has its own latency.
                 schedule(run.node().scheduler().now() + run.delayOf(turning));
                 return;
             }

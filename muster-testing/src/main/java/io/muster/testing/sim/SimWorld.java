@@ -85,38 +85,22 @@ public final class SimWorld {
         return root.split();
     }
 
-    /**
-     * What the cluster is made of.
-     *
-     * @return the options
-     */
+    /** Returns the cluster parameters. */
     public SimOptions options() {
         return options;
     }
 
-    /**
-     * Time and events.
-     *
-     * @return the scheduler
-     */
+    /** Returns the event scheduler. */
     public SimScheduler scheduler() {
         return scheduler;
     }
 
-    /**
-     * What happened how often.
-     *
-     * @return the counts
-     */
+    /** Returns the event counters. */
     public Counts counts() {
         return counts;
     }
 
-    /**
-     * Adds up what was counted apart from {@link #counts}, once, at the end.
-     *
-     * @return all counts
-     */
+    /** Merges the separately kept counters into {@link #counts} and returns them. Call once, at the end. */
     public Counts settle() {
         for (Failpoint place : Failpoint.values()) {
             counts.add(place.hits(), hits[place.ordinal()]);
@@ -131,48 +115,27 @@ public final class SimWorld {
         hits[place.ordinal()]++;
     }
 
-    /**
-     * Hash and last events.
-     *
-     * @return the trace
-     */
+    /** Returns the event trace. */
     public Trace trace() {
         return trace;
     }
 
-    /**
-     * Tells the report of a failure of something that was done to all.
-     *
-     * @param what one line
-     */
+    /** Adds a cluster-wide event to the failure report. */
     public void note(String what) {
         trace.network(scheduler.now(), what);
     }
 
-    /**
-     * Tells the report of a failure of something that was done to a node.
-     *
-     * @param node to whom
-     * @param what one line
-     */
+    /** Adds an event of one node to the failure report. */
     public void note(SimNode node, String what) {
         trace.note(scheduler.now(), node.index(), what);
     }
 
-    /**
-     * The wire.
-     *
-     * @return the network
-     */
+    /** Returns the network. */
     public SimNetwork network() {
         return network;
     }
 
-    /**
-     * Whose disks are destroyed.
-     *
-     * @return the atlas
-     */
+    /** Returns the record of damaged and wiped disks. */
     public FaultAtlas atlas() {
         return atlas;
     }
@@ -207,7 +170,7 @@ public final class SimWorld {
                 .sum();
     }
 
-    /** Faults are over: whoever planned to mend one later leaves the network alone from now on. */
+    /** Ends the fault phase. Scheduled repairs no longer change the network. */
     public void calm() {
         calm = true;
     }
@@ -264,27 +227,27 @@ public final class SimWorld {
     /**
      * Lets groups be created at run time; before a node starts.
      *
-     * @param makers makes the state of a group, by kind
+     * @param factories makes the state of a group, by kind
      */
-    public void kinds(Map<String, Supplier<CommandHandler>> makers) {
-        kinds = Map.copyOf(makers);
+    public void kinds(Map<String, Supplier<CommandHandler>> factories) {
+        kinds = Map.copyOf(factories);
     }
 
     Map<String, Supplier<CommandHandler>> kinds() {
         return kinds;
     }
 
-    /** A node begins another life in the groups that the nodes have made themselves. */
+    /** Notifies the dynamic groups that a node is starting. */
     void starting(int node) {
         created.values().forEach(group -> group.replica(node).starting());
     }
 
-    /** The replicas of a node in these groups, also in those that were deleted. */
+    /** Returns a node's replicas of dynamic groups, including deleted ones. */
     Stream<SimReplica> createdReplicas(int node) {
         return created.values().stream().map(group -> group.replica(node));
     }
 
-    /** One of these groups, by its id. */
+    /** Returns the dynamic group with an id, creating it on first use. */
     SimGroup created(int id) {
         return created.computeIfAbsent(id, any -> {
             SimGroup group = new SimGroup("group #" + Integer.toHexString(id));
@@ -293,7 +256,7 @@ public final class SimWorld {
         });
     }
 
-    /** A node comes back to a cluster that it has not founded. */
+    /** Configures a node to join the cluster instead of bootstrapping it. */
     void joins(SimNode node) {
         configs.set(node.index(), SimConfig.of(options, node.name(), true));
     }
@@ -302,7 +265,7 @@ public final class SimWorld {
         return configs.get(node.index());
     }
 
-    /** Makes the groups that nodes bring along, unless an earlier node has brought them. */
+    /** Creates the static groups that no earlier node has declared. */
     void found(Collection<String> names) {
         List<String> known = groups.stream().map(SimGroup::name).toList();
         for (String name : names) {

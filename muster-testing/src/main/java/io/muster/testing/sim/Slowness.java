@@ -19,25 +19,17 @@ public final class Slowness {
         this.counts = counts;
     }
 
-    /**
-     * Makes its disk slow, whatever becomes of its process.
-     *
-     * @param mean what a force takes longer on average, in microseconds; 0 for nothing
-     */
+    /** Adds a mean delay, in microseconds, to each fsync. It persists across restarts. */
     public void disk(long mean) {
         disk = mean;
     }
 
-    /**
-     * Makes its state machine slow for the rest of this life.
-     *
-     * @param most what applying a batch takes longer at most, in microseconds; 0 for nothing
-     */
+    /** Adds a random delay of at most {@code most} microseconds to each applied batch, until the next restart. */
     public void apply(long most) {
         apply = most;
     }
 
-    /** All its threads stand still until a time, or until a later one that was named before. */
+    /** Pauses all threads until at least the given time. */
     void pause(long until) {
         pausedUntil = Math.max(pausedUntil, until);
     }
@@ -50,7 +42,7 @@ public final class Slowness {
         return pausedUntil;
     }
 
-    /** Its disk does not answer before a time. */
+    /** Stalls the disk until the given time. */
     void stall(long until) {
         stalledUntil = until;
     }
@@ -59,12 +51,12 @@ public final class Slowness {
         return stalledUntil;
     }
 
-    /** A new life begins. */
-    void reborn() {
+    /** Resets the state machine's delay at a restart. */
+    void restarted() {
         apply = 0;
     }
 
-    /** Nothing is slow any more. */
+    /** Removes the added delays. */
     void end() {
         disk = 0;
         apply = 0;

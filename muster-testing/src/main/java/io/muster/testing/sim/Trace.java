@@ -32,14 +32,11 @@ public final class Trace {
 
     private record Line(long time, long number, int node, String text) {}
 
-    /** Looks on while a fault does its harm. */
+    /** Observes the events recorded while a fault is injected. */
     @FunctionalInterface
     public interface Listener {
         /**
-         * Something was noted, or somebody was chosen.
-         *
-         * @param who a node, or the network
-         * @param what was noted; empty if nothing was
+         * Called with a node or the network, and its event. The event is empty if the node was only chosen as a target.
          */
         void heard(String who, Object what);
     }
@@ -51,11 +48,7 @@ public final class Trace {
     private long hash = 0x2545F4914F6CDD1DL;
     private @Nullable Listener listener;
 
-    /**
-     * Nothing has happened.
-     *
-     * @param nodes how many nodes there are
-     */
+    /** Creates an empty trace for the given number of nodes. */
     public Trace(int nodes) {
         rings = new Ring[nodes + 1];
         for (int i = 0; i <= nodes; i++) {
@@ -153,11 +146,7 @@ public final class Trace {
         note(time, rings.length - 1, event);
     }
 
-    /**
-     * Tells whoever listens that something is about to be done to a node.
-     *
-     * @param node its index
-     */
+    /** Notifies the listener that a fault targets the node with this index. */
     public void mention(int node) {
         Listener present = listener;
         if (present != null) {
@@ -165,11 +154,7 @@ public final class Trace {
         }
     }
 
-    /**
-     * Lets somebody hear of what is noted.
-     *
-     * @param next who; null for nobody
-     */
+    /** Sets the listener, or removes it if null. */
     public void listen(@Nullable Listener next) {
         listener = next;
     }
@@ -181,7 +166,7 @@ public final class Trace {
     /**
      * The last events in order of time, one column per node and one for the network and the faults.
      *
-     * @param lines how many; of whoever is not among them, as a node that stood still, its last ones as well
+     * @param lines number of events; the last events of a node that has none among them are added
      * @return a table
      */
     public String columns(int lines) {
@@ -218,12 +203,7 @@ public final class Trace {
         return table.toString();
     }
 
-    /**
-     * Says the names of nodes where a text has their keys.
-     *
-     * @param text of an event, or of what went wrong
-     * @return the same for people
-     */
+    /** Replaces the node keys in a text with node names. */
     public String named(String text) {
         String shown = text;
         for (Map.Entry<Long, String> name : names.entrySet()) {

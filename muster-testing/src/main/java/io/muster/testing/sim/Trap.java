@@ -25,7 +25,7 @@ final class Trap {
         loss = null;
     }
 
-    /** Whether somebody who comes by a place falls into it. */
+    /** Counts a pass through a failpoint and returns whether the node must crash. */
     boolean springs(Failpoint at) {
         if (place != at || passesLeft-- > 0) {
             return false;

@@ -76,7 +76,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void aFileOfASizeIsFullOfZerosAndKeepsIt() {
+    void aPreallocatedFileIsZeroFilledAndKeepsItsSize() {
         try (LogDevice.File file = files().create("log/a", 10_000)) {
             assertEquals(10_000, file.size());
             assertEquals(ByteBuffer.allocate(10_000), read(file, 0, 20_000));
@@ -93,7 +93,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void aFileMadeEmptyGrows() {
+    void aFileCreatedEmptyGrows() {
         try (LogDevice.File file = files().create("snap/a", 0)) {
             assertEquals(0, file.size());
             file.write(0, bytes(1, 2, 3));
@@ -105,7 +105,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void aFileIsSeenByAllWhoOpenIt() {
+    void allHandlesOfAFileSeeTheSameContent() {
         LogDevice files = files();
         try (LogDevice.File one = files.create("a", 100);
                 LogDevice.File other = files.open("a")) {
@@ -148,7 +148,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void refusesWhatIsThereAndWhatIsNot() {
+    void refusesToCreateAnExistingFileOrOpenAMissingOne() {
         LogDevice files = files();
         files.create("a", 1).close();
         assertThrows(UncheckedIOException.class, () -> files.create("a", 1));

@@ -79,7 +79,7 @@ abstract class LogRules {
     }
 
     @Test
-    void isOfNoUseAfterItHasRefusedAWrite() {
+    void isUnusableAfterRefusingAWrite() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 5, 1, 10))));
             log.force();

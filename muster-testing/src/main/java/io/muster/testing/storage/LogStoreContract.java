@@ -76,10 +76,10 @@ public abstract class LogStoreContract extends LogRules {
     /**
      * Returns the size of the largest payload that the tests write.
      *
-     * @return by default, the largest command of the default configuration: 1 MiB plus its envelope
+     * @return by default, the largest command of the default configuration: 8 MiB plus its envelope
      */
     protected int payloadBytesMax() {
-        return (1 << 20) + (4 << 10);
+        return (8 << 20) + (4 << 10);
     }
 
     @Override
@@ -147,7 +147,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void entriesBehindATruncationAreReplaced() {
+    void truncatedEntriesAreReplaced() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 9, 1, 20))));
             log.write(List.of(new Write.TruncateSuffix(1, 2, 5, 2), new Write.Append(1, 3, Entries.of(5, 7, 2, 30))));
@@ -209,7 +209,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aLogBeginsBehindItsBase() {
+    void aCompactedLogStartsAfterItsBase() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 200, 1, 20))));
             log.write(List.of(new Write.CompactPrefix(1, 2, new EntryId(120, 1))));
@@ -226,7 +226,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aLogThatDoesNotHoldTheBaseIsEmptyBehindIt() {
+    void compactingToAnEntryNotInTheLogEmptiesIt() {
         try (LogStore log = open("a")) {
             for (EntryId base : List.of(new EntryId(12, 2), new EntryId(40, 1))) {
                 int group = (int) base.term();
@@ -320,7 +320,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void countsWhatItDid() {
+    void reportsOperationCounts() {
         try (LogStore log = open("a")) {
             log.prepare();
             log.write(List.of());
@@ -336,7 +336,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void whatWasForcedIsThereAfterACrash() {
+    void syncedWritesSurviveACrash() {
         try (LogStore log = open("a")) {
             log.write(List.of(
                     new Write.Append(1, 1, Entries.of(1, 70, 1, 40)),
@@ -363,7 +363,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aCrashTakesOnlyTheEndOfWhatWasNotForced() {
+    void aCrashLosesOnlyASuffixOfTheUnsyncedWrites() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 10, 1, 40)), Entries.vote(1, 2, 1, 5)));
             log.force();
@@ -400,7 +400,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aCleanStopKeepsWhatWasNotForced() {
+    void aCleanStopKeepsUnsyncedWrites() {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");
         for (int start = 0; start < 4; start++) {
             try (LogStore log = open("a")) {
@@ -451,7 +451,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void preparesWhileItIsWritten() throws Exception {
+    void prepareMayRunConcurrentlyWithWrites() throws Exception {
         try (LogStore log = open("a");
                 ExecutorService background = Executors.newSingleThreadExecutor()) {
             for (int i = 1; i <= 40; i++) {
@@ -488,7 +488,7 @@ public abstract class LogStoreContract extends LogRules {
         LogStore log = open("a");
         log.close();
         log.close();
-        log.prepare(); // on its own thread, which may end later
+        log.prepare(); // Its background thread may outlive close().
         assertThrows(RuntimeException.class, log::force);
         assertThrows(RuntimeException.class, () -> log.write(List.of(Entries.vote(1, 1, 1, 1))));
     }

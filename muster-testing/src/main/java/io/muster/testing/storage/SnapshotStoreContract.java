@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class SnapshotStoreContract {
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
     private static final int MIB = 1 << 20;
-    /** Neither a number of chunks nor of pages. */
+    /** A size that is a multiple of neither the chunk size nor the page size. */
     private static final int LARGE = 9 * MIB + 4711;
 
     @TempDir
@@ -126,7 +126,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void anEmptyOneHoldsNothing() {
+    void aNewStoreIsEmpty() {
         try (SnapshotStore store = open("a")) {
             assertEquals(List.of(), store.marks(1));
             assertEquals(Set.of(), store.groups());
@@ -139,7 +139,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void whatWasWrittenIsReadWhateverItsLength() {
+    void snapshotsOfAnyLengthRoundTrip() {
         List<Integer> lengths = List.of(0, 1, MIB - 1, MIB, MIB + 1, LARGE);
         try (SnapshotStore store = open("a")) {
             for (int group = 0; group < lengths.size(); group++) {
@@ -157,7 +157,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void itIsWrittenAndReadInAnyPortions() throws IOException {
+    void writesAndReadsMayUseAnyChunkSize() throws IOException {
         byte[] all = content(1, 2 * MIB + 357);
         try (SnapshotStore store = open("a")) {
             try (SnapshotWriter writer = store.write(1, mark(1))) {
@@ -182,7 +182,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void theNewestOfEachGroupStays() {
+    void keepsTheNewestSnapshotOfEachGroup() {
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);
             take(store, -1, 10, 500);
@@ -196,7 +196,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void whatIsBeingReadStaysUntilItsLastReaderIsDone() {
+    void aSnapshotIsKeptUntilItsLastReaderCloses() {
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);
             SnapshotReader first = store.read(1, mark(10).last()).orElseThrow();
@@ -212,7 +212,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void aCrashLeavesWhatWasCommittedAndNothingOfWhatWasNot() {
+    void onlyCommittedSnapshotsSurviveACrash() {
         assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);
@@ -232,7 +232,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void whatIsNotCommittedLeavesNothingBehind() {
+    void anUncommittedSnapshotLeavesNothingBehind() {
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);
             store.write(1, mark(20)).close();
@@ -247,24 +247,24 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void aDownloadGoesOnWhereItWasBrokenOff() {
+    void anInterruptedDownloadResumes() {
         assumeTrue(outlivesTheProcess(), "the store is not persistent");
         byte[] all = content(20, LARGE);
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);
             try (SnapshotWriter writer = store.receive(1, mark(20), contentOf(all))) {
                 writer.write(all, 0, 7 * MIB + 5);
-                goOn(killed("b"), all, 0);
+                resumeDownload(killed("b"), all, 0);
             }
             assertEquals(List.of(mark(10)), store.marks(1), "a partial download must not be listed");
             assertEquals(
                     Optional.empty(), store.resume(1, mark(30)), "a different snapshot must not resume the download");
         }
-        goOn(open("a"), all, 1);
+        resumeDownload(open("a"), all, 1);
     }
 
-    /** Writes what is missing, and demands that a part of it was there. */
-    private static void goOn(SnapshotStore next, byte[] all, int atLeast) {
+    /** Completes a download, asserting that at least {@code atLeast} bytes had been kept. */
+    private static void resumeDownload(SnapshotStore next, byte[] all, int atLeast) {
         try (next) {
             Optional<SnapshotWriter> left = next.resume(1, mark(20));
             assertTrue(left.isPresent() || atLeast == 0, "the partial download was lost");
@@ -285,7 +285,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void whatDidNotArriveAsItWasSentIsRefused() {
+    void aCorruptedDownloadIsRefused() {
         byte[] all = content(20, LARGE);
         SnapshotContent other = new SnapshotContent(LARGE, contentOf(all).checksum() + 1);
         SnapshotContent longer = new SnapshotContent(LARGE + 1, contentOf(all).checksum());
@@ -304,7 +304,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void aDownloadTakesThePlaceOfTheOneBefore() {
+    void aNewDownloadReplacesThePreviousOne() {
         byte[] all = content(20, LARGE);
         try (SnapshotStore store = open("a")) {
             for (int index : List.of(20, 30)) {
@@ -319,7 +319,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void whatDoesNotFitIsNotBegun() {
+    void refusesASnapshotLargerThanTheFreeSpace() {
         assumeTrue(knowsItsRoom(), "the store has no limit");
         try (SnapshotStore store = open("a")) {
             SnapshotContent huge = new SnapshotContent(1L << 60, 5);
@@ -331,7 +331,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void damageIsFoundAndStaysKnown() {
+    void damageIsDetectedAndRemembered() {
         assumeTrue(outlivesTheProcess(), "there are no files to damage");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);
@@ -382,7 +382,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void manyThreadsUseItAtATime() throws Exception {
+    void supportsConcurrentUse() throws Exception {
         int threads = 4;
         try (SnapshotStore store = open("a");
                 ExecutorService pool = Executors.newFixedThreadPool(threads)) {

@@ -40,7 +40,7 @@ final class Actor implements NodeView {
     private Membership members;
     private long membersIndex;
 
-    /** One of some voters, told to some checkers. */
+    /** Creates one of several voters, which reports to the given checkers. */
     Actor(Checkers checkers, long key, int voters) {
         this.checkers = checkers;
         this.config = new ReplicaConfig(
@@ -84,7 +84,7 @@ final class Actor implements NodeView {
         assertEquals(id, violation.name(), violation.getMessage());
     }
 
-    /** Its next life. */
+    /** Reports a restart. */
     Actor restarts() {
         checkers.started(this);
         return this;
@@ -97,14 +97,14 @@ final class Actor implements NodeView {
         return this;
     }
 
-    /** Who the members are in every state from now on, and where in the log that stands. */
+    /** Sets the membership and its log index for all later states. */
     Actor goesBy(Membership newest, long index) {
         members = newest;
         membersIndex = index;
         return this;
     }
 
-    /** The same, of a node that knows the voters. */
+    /** Returns a copy of the status with this node's membership. */
     private Status knowingAll(Status some) {
         return new Status(
                 some.role(),
@@ -125,7 +125,7 @@ final class Actor implements NodeView {
                 some.peers());
     }
 
-    /** Its term and vote, durable or on the way. */
+    /** Writes the term and vote, optionally making them durable. */
     Actor saves(long term, long vote, boolean durable) {
         return writes(new Write.SaveHardState(GROUP, ++sequence, new HardState(term, vote, 0)), durable);
     }
@@ -143,7 +143,7 @@ final class Actor implements NodeView {
         return writes(new Write.Append(GROUP, ++sequence, List.of(config(index, term, next))), true);
     }
 
-    /** Loses its log from there on. */
+    /** Truncates the log from an index. */
     Actor cuts(long from) {
         return writes(new Write.TruncateSuffix(GROUP, ++sequence, from, status.term()), true);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Each invariant of callers by itself: what it notices, and that the others do not do its work. */
+/** Tests each client-side checker in isolation. */
 class CallCheckersTest {
     private static final List<Function<WriteHistory, CallChecker>> ALL = List.of(
             NoPhantom::new,
@@ -41,7 +41,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void whatIsRightPassesThemAll() {
+    void aCorrectHistoryPassesAllCheckers() {
         for (Function<WriteHistory, CallChecker> one : ALL) {
             ClientOracle oracle = twoWrites(one);
             oracle.executed(node(7), 5, 101, true, 0);
@@ -63,7 +63,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o1ValueOrAnswerThatNobodyAskedFor() {
+    void o1DetectsAValueOrReplyWithoutARequest() {
         breaks("O1", () -> new ClientOracle(NoPhantom::new).executed(NODE, 5, 101, true, 0));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).failedForGood(101));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).abandoned(101));
@@ -73,7 +73,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o2TwoWritesAtOnePositionTwoPositionsOfOneWriteOrOneLeftOut() {
+    void o2DetectsSharedDuplicateAndSkippedPositions() {
         ClientOracle oracle = twoWrites(OnePlace::new);
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));
@@ -83,7 +83,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o3ReadThatGoesBackInItsSession() {
+    void o3DetectsAReadThatGoesBackInItsSession() {
         ClientOracle oracle = twoWrites(SessionForward::new);
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
@@ -93,7 +93,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o4ReadThatMissesWhatWasAcknowledgedBeforeOrSeesWhatIsNotThere() {
+    void o4DetectsAStaleOrWrongRead() {
         ClientOracle oracle = twoWrites(ReadSeesAcknowledged::new);
         oracle.read(3, 0, 0, 101, 6);
         breaks("O4", () -> oracle.read(3, oracle.demanded(), 0, 101, 6));
@@ -102,7 +102,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o5WrongPredecessor() {
+    void o5DetectsAWrongPreviousValue() {
         ClientOracle oracle = twoWrites(PredecessorTrue::new);
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));
@@ -112,7 +112,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o6KeyThatIsSeenAbsentThenOrLater() {
+    void o6DetectsAWrittenKeyReadAsAbsent() {
         breaks("O6", () -> twoWrites(AbsentStaysAbsent::new).read(3, 7, 0, 0, 8));
         ClientOracle oracle = twoWrites(AbsentStaysAbsent::new);
         oracle.read(3, 7, 1, 0, 9);
@@ -123,7 +123,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o7WriteThatIsGoneInTheEnd() {
+    void o7DetectsALostWrite() {
         breaks("O7", () -> twoWrites(AcknowledgedSurvive::new).survives(node(6), key -> 201));
         breaks("O7", () -> twoWrites(AcknowledgedSurvive::new).survives(node(9), key -> 101));
         ClientOracle seen = twoWrites(AcknowledgedSurvive::new);
@@ -132,7 +132,7 @@ class CallCheckersTest {
     }
 
     @Test
-    void o8DefiniteFailureThatTakesEffect() {
+    void o8DetectsADefiniteFailureThatTakesEffect() {
         breaks("O8", () -> twoWrites(DefiniteNeverShows::new).failedForGood(101));
         ClientOracle oracle = twoWrites(DefiniteNeverShows::new);
         oracle.begins(301, 3, 0);
@@ -142,14 +142,14 @@ class CallCheckersTest {
     }
 
     @Test
-    void o9WriteThatTakesEffectTwiceOrIsAnsweredInTwoWays() {
+    void o9DetectsADuplicateEffectOrDifferingReplies() {
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).executed(NODE, 9, 101, true, 201));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 6, 0));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 5, 201));
     }
 
     @Test
-    void k9WritesOfOneClientTheOtherWayRound() {
+    void k9DetectsReorderedWritesOfOneClient() {
         ClientOracle oracle = twoWrites(history -> new CallerOrder());
         oracle.begins(102, 1, 0);
         oracle.begins(103, 1, 0);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.raft.Role;
 import org.junit.jupiter.api.Test;
 
-/** The oracle of the callers notices each thing that it is there for, and is silent about what is right. */
+/** Tests that the client oracle detects each violation and accepts correct histories. */
 class ClientOracleTest {
     private static final NodeView NODE = node(10);
 
@@ -31,7 +31,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void whatIsRightPasses() {
+    void aCorrectHistoryPasses() {
         ClientOracle oracle = twoWrites();
         oracle.executed(node(7), 5, 101, true, 0);
         oracle.acknowledged(101, 5, 0);
@@ -43,14 +43,14 @@ class ClientOracleTest {
     }
 
     @Test
-    void o1ValueThatNobodyWrote() {
+    void o1DetectsAValueThatWasNeverWritten() {
         breaks("O1", () -> oracle().executed(NODE, 5, 101, true, 0));
         breaks("O1", () -> oracle().failedForGood(101));
         breaks("O1", () -> twoWrites().read(3, 7, 0, 999, 8));
     }
 
     @Test
-    void o2TwoWritesAtOnePositionOrOutOfOrder() {
+    void o2DetectsWritesAtOnePositionOrOutOfOrder() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));
@@ -58,20 +58,20 @@ class ClientOracleTest {
     }
 
     @Test
-    void o3ReadThatGoesBackInItsSession() {
+    void o3DetectsAReadThatGoesBackInItsSession() {
         ClientOracle oracle = twoWrites();
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
     }
 
     @Test
-    void o4ReadThatMissesWhatWasAcknowledgedBefore() {
+    void o4DetectsAStaleRead() {
         ClientOracle oracle = twoWrites();
         breaks("O4", () -> oracle.read(3, oracle.demanded(), 0, 101, 6));
     }
 
     @Test
-    void o5WrongPredecessor() {
+    void o5DetectsAWrongPreviousValue() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));
@@ -81,13 +81,13 @@ class ClientOracleTest {
     }
 
     @Test
-    void o6KeyThatIsSeenAbsentAfterItWasWritten() {
+    void o6DetectsAWrittenKeyReadAsAbsent() {
         breaks("O6", () -> twoWrites().read(3, 7, 0, 0, 8));
         breaks("O4", () -> twoWrites().read(3, 7, 0, 101, 8));
     }
 
     @Test
-    void o7WriteThatIsGoneInTheEnd() {
+    void o7DetectsALostWrite() {
         breaks("O7", () -> twoWrites().survives(node(6), key -> 201));
         breaks("O7", () -> twoWrites().survives(node(9), key -> 101));
         ClientOracle seen = twoWrites();
@@ -96,7 +96,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void o8DefiniteFailureThatTakesEffect() {
+    void o8DetectsADefiniteFailureThatTakesEffect() {
         breaks("O8", () -> twoWrites().failedForGood(101));
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
@@ -115,12 +115,12 @@ class ClientOracleTest {
     }
 
     @Test
-    void o9WriteThatTakesEffectTwice() {
+    void o9DetectsAWriteThatTakesEffectTwice() {
         breaks("O9", () -> twoWrites().executed(NODE, 9, 101, true, 201));
     }
 
     @Test
-    void k9WritesOfOneClientTheOtherWayRound() {
+    void k9DetectsReorderedWritesOfOneClient() {
         ClientOracle oracle = oracle();
         oracle.begins(101, 1, 0);
         oracle.begins(102, 1, 0);

@@ -13,7 +13,7 @@ import io.muster.raft.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each check of elections notices what it is there for, and is silent about what is right. */
+/** Tests that each election checker detects its violation and accepts correct behaviour. */
 class ElectionCheckersTest {
     private static Message.Vote vote(long from, long to, long term, boolean pre, long round, EntryId last) {
         return new Message.Vote(GROUP, from, to, term, pre, round, last);
@@ -43,7 +43,7 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1WhoVotesAloneAsksNobodyAndCampaignsAtOnce() {
+    void e1ASoleVoterSkipsThePreVote() {
         Actor alone = node(new PreVoteHarmless(), 1);
         alone.gets(new Input.Tick(200), status(Role.CANDIDATE, 1, 0, 0), () -> alone.saves(1, 1, false));
     }
@@ -60,7 +60,7 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1AVoteMayChangeBoth() {
+    void e1ARealVoteMayChangeTermAndVote() {
         Actor asked = node(new PreVoteHarmless(), 3);
         asked.gets(
                 new Input.Received(vote(2, 1, 3, false, 7, EntryId.ZERO)),
@@ -122,7 +122,7 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e2AnOldLeaderIsNoContact() {
+    void e2AStaleLeaderDoesNotCountAsLeaderContact() {
         grants(voter(new PreVoteGrant()).gets(beat(3, 1, 1)), 2, new EntryId(2, 2));
     }
 
@@ -188,7 +188,7 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e3AnAnswerMovesNobodyWhoIsNoCandidate() {
+    void e3AVoteReplyAffectsOnlyACandidate() {
         Actor leader = candidate(3).is(Role.LEADER, 4, 1, 0);
         leader.gets(reply(2, 1, 4, true, 7, true));
         leader.gets(reply(2, 1, 6, false, 7, false), status(Role.FOLLOWER, 6, 0, 0));
@@ -206,7 +206,7 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e6AnotherTermIsAnotherQuestionAndWhoHasNotVotedMayStillDoSo() {
+    void e6TheAnswerMayChangeInAnotherTermOrBeforeVoting() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 5, false, 7, false));
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);

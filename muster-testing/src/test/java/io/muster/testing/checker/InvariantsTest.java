@@ -88,7 +88,7 @@ class InvariantsTest {
 
     /** A checker proves nothing unless a test shows that it can fail. */
     @Test
-    void eachInvariantIsSeenToBreak() throws IOException {
+    void eachInvariantHasATestThatViolatesIt() throws IOException {
         StringBuilder all = new StringBuilder();
         try (Stream<Path> files = Files.list(Path.of("src/test/java/io/muster/testing/checker"))) {
             for (Path file : files.toList()) {

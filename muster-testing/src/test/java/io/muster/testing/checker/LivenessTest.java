@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What must come true after the faults is told from what has not, and what must not happen is noticed. */
+/** Tests the liveness checkers. */
 class LivenessTest {
     private static Actor node(long key) {
         return new Actor(Actor.only(new AppliedBeforeRead()), key, 3);
     }
 
     @Test
-    void l1ALeaderCountsWhenEverybodyFollowsIt() {
+    void l1RequiresAllNodesToFollowTheLeader() {
         Actor leader = node(1).is(Role.LEADER, 3, 1, 5);
         Actor follower = node(2).is(Role.FOLLOWER, 3, 1, 5);
         List<Actor> idle = List.of(node(1).is(Role.LEADER, 1, 1, 0));
@@ -34,7 +34,7 @@ class LivenessTest {
     }
 
     @Test
-    void l2ThreeMoreLeadersAGroupAreEnough() {
+    void l2AllowsThreeLeaderChangesPerGroup() {
         FewLeaders leaders = new FewLeaders(10, 2);
         leaders.check(10);
         leaders.check(16);
@@ -88,7 +88,7 @@ class LivenessTest {
     }
 
     @Test
-    void l4BothAWriteAndAReadMustBeFresh() {
+    void l4RequiresANewWriteAndANewRead() {
         AtomicLong writes = new AtomicLong(7);
         AtomicLong reads = new AtomicLong(7);
         CallsAnswered answered = new CallsAnswered(writes::get, reads::get);
@@ -126,7 +126,7 @@ class LivenessTest {
     }
 
     @Test
-    void l9EachProgressBeginsTheTimeAnew() {
+    void l9ProgressResetsTheDeadline() {
         SteadyProgress progress = new SteadyProgress(0, 5);
         progress.look(60_000_000, 5);
         progress.look(60_000_001, 6);
@@ -146,7 +146,7 @@ class LivenessTest {
     }
 
     @Test
-    void o10OneOrderExplainsAllOrItIsTold() {
+    void o10ReportsANonLinearizableHistory() {
         new OneOrder().judge(history("11"));
         breaks("O10", () -> new OneOrder().judge(history("12")));
         breaks("O10", () -> new OneOrder().judge(history(null)));

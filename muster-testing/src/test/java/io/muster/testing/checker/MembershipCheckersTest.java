@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members that change, leadership that is handed over: each check notices what is wrong, and only that. */
+/** Tests the checkers of membership changes and leadership transfers. */
 class MembershipCheckersTest {
     private static final Membership OLD = Membership.ofVoters(1, 2, 3);
     private static final Membership JOINT = OLD.with(List.of(
@@ -64,7 +64,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s17WhatRecoveryHasFoundCountsNoMoreOnceItIsCutOff() {
+    void s17ARecoveredConfigurationIsIgnoredOnceTruncated() {
         Actor node = follower(new ConfigInForce(new CommittedLog()));
         node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
         node.restarts();
@@ -78,7 +78,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s18WhoDecidesBeforeAndAfterAChangeHasANodeInCommon() {
+    void s18QuorumsBeforeAndAfterAChangeIntersect() {
         leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3).configures(2, NEW);
         breaks("S18", () -> leader(2).configures(2, NEW));
         Actor aside = leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3);
@@ -100,7 +100,7 @@ class MembershipCheckersTest {
         SnapshotMark late = new SnapshotMark(new EntryId(9, 1), NEW.encode());
         SnapshotMark stale = new SnapshotMark(new EntryId(9, 1), JOINT.encode());
         node.goesBy(JOINT, 3).is(Role.FOLLOWER, 1, 2, 5).gets(new Input.SnapshotTaken(early, 0));
-        // of what it covers, it replaces the log
+        // A snapshot replaces the part of the log that it covers.
         breaks("S19", () -> node.gets(new Input.SnapshotFetched(late)));
         node.goesBy(NEW, 5).is(Role.FOLLOWER, 1, 2, 5).gets(new Input.SnapshotFetched(late));
         breaks("S19", () -> node.gets(new Input.SnapshotTaken(stale, 0)));
@@ -108,13 +108,13 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s24WhoHasNoVoteStandsForNothing() {
+    void s24ANonVoterDoesNotCampaign() {
         for (Role role : List.of(Role.CANDIDATE, Role.LEADER)) {
             Status stands = status(role, 1, 0, 5);
             node(new VotersOnly()).is(Role.FOLLOWER, 1, 2, 5).gets(TICK, stands);
             Actor learner = node(new VotersOnly()).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 5);
             breaks("S24", () -> learner.gets(TICK, stands));
-            // not committed for all it knows
+            // The node does not know that the change is committed.
             node(new VotersOnly())
                     .goesBy(WITHOUT_1, 6)
                     .is(Role.FOLLOWER, 1, 2, 5)
@@ -123,7 +123,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e4OnlyWhoHoldsEverythingIsToldToLead() {
+    void e4OnlyACaughtUpTargetIsToldToCampaign() {
         List<Actor> nodes = new ArrayList<>();
         Checkers checkers = Actor.only(new TransferToComplete(nodes));
         Actor leader =
@@ -140,7 +140,7 @@ class MembershipCheckersTest {
         leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
     }
 
-    /** Leads, and hands over to n2 or to nobody. */
+    /** Returns the status of a leader with the given transfer target, or 0 for none. */
     private static Status handing(long successor) {
         return new Status(
                 Role.LEADER, 1, 1, 0, 0, 0, 0, 0, 0, OLD, 0, OLD, 0, successor, Status.Backlog.NONE, List.of());
@@ -162,7 +162,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e7WhoWasRemovedIsNotElected() {
+    void e7ARemovedNodeIsNotElected() {
         wins(NEW, NEW, 4);
         wins(WITHOUT_1, OLD, 6);
         breaks("E7", () -> wins(WITHOUT_1, WITHOUT_1, 4));
@@ -174,7 +174,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e8NobodyCampaignsWhoKnowsOfNoVoteOfItsOwn() {
+    void e8OnlyAPossibleVoterCampaigns() {
         campaigns(node(new CampaignByNewestConfig()).is(Role.FOLLOWER, 1, 2, 5));
         campaigns(node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 6).is(Role.FOLLOWER, 1, 2, 5));
         Actor removed = node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 5);
@@ -191,7 +191,7 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void l8WhoLostItsDataVotesAgainForAllOthers() {
+    void l8AllNodesSeeAWipedNodeAsAVoterAgain() {
         Checkers none = new Checkers(List.of());
         Actor lost = new Actor(none, 1, 3);
         Actor other = new Actor(none, 2, 3).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 4);

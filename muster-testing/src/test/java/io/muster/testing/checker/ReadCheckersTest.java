@@ -11,7 +11,7 @@ import io.muster.raft.Message;
 import io.muster.raft.Role;
 import org.junit.jupiter.api.Test;
 
-/** Each check of reads notices what it is there for, and is silent about what is right. */
+/** Tests that each read checker detects its violation and accepts correct behaviour. */
 class ReadCheckersTest {
     private static Message.Heartbeat beat(long to, long term, long round) {
         return new Message.Heartbeat(GROUP, 1, to, term, round, 0, 0);
@@ -34,7 +34,7 @@ class ReadCheckersTest {
         leader.says(grant(1, 2, 2, 8, 2));
         breaks("RD1", () -> checkers.answering(leader, 7, 1));
         breaks("RD1", () -> leader.says(grant(1, 2, 2, 8, 1)));
-        // what a follower was told is not its own to judge
+        // This checker does not apply to followers.
         checkers.answering(new Actor(checkers, 2, 3).is(Role.FOLLOWER, 2, 1, 2), 9, 1);
     }
 
@@ -52,7 +52,7 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2ARoundThatLeftAfterTheReadCameConfirmsIt() {
+    void rd2ARoundSentAfterTheReadConfirmsIt() {
         Cluster cluster = new Cluster();
         cluster.leader.says(beat(2, 2, 5)).gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
@@ -63,7 +63,7 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2WhatWasHeardInAnotherTermConfirmsNothing() {
+    void rd2ARoundOfAnotherTermConfirmsNothing() {
         Cluster cluster = new Cluster();
         cluster.leader.gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         cluster.follower.is(Role.FOLLOWER, 3, 0, 0).gets(beat(2, 2, 6));
@@ -83,14 +83,14 @@ class ReadCheckersTest {
         cluster.follower.gets(beat(2, 2, 5));
         breaks("RD2", () -> cluster.leader.says(grant(1, 2, 2, 80, 0)));
         cluster.follower.gets(beat(2, 2, 6));
-        // the question was doubled on its way: its first arrival counts
+        // For a duplicated request, the first arrival counts.
         cluster.leader.gets(question(2, 2, 80)).says(grant(1, 2, 2, 80, 0));
         cluster.checkers.answering(cluster.follower, 80, 0);
         breaks("RD2", () -> cluster.leader.says(grant(1, 2, 2, 81, 0)));
     }
 
     @Test
-    void rd2WhoVotesAloneConfirmsItself() {
+    void rd2ASoleVoterNeedsNoRound() {
         Checkers checkers = Actor.only(new ReadIndexFresh(new CommittedLog()));
         Actor alone = new Actor(checkers, 1, 1).is(Role.LEADER, 1, 1, 0);
         alone.gets(new Input.ReadAsked(70));
@@ -130,22 +130,22 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd4WhoIsBoundVotesForNobodyInNoTerm() {
+    void rd4ABoundVoterDoesNotVoteInAnyTerm() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Input.Tick(100 + Actor.BINDING - 1)).saves(3, 0, true);
         breaks("RD4", () -> voter.saves(3, 3, true));
         breaks("RD4", () -> voter.saves(4, 2, true));
         voter.gets(new Input.Tick(100 + Actor.BINDING)).saves(5, 3, true);
-        // whoever comes back may have been bound a moment before
+        // A restarted node may have made a lease promise just before it stopped.
         voter.restarts().gets(new Input.Tick(3));
         breaks("RD4", () -> voter.saves(6, 3, true));
         voter.gets(new Input.Tick(3 + Actor.BINDING)).saves(7, 3, true);
     }
 
-    /** Seed 750: the one that was told to lead did not win in that term, and stood again. */
+    /** The transfer target loses its first election and campaigns again. */
     @Test
-    void rd4WhomItsLeaderTellsToTakeOverIsFree() {
+    void rd4ATransferTargetIsReleasedFromItsPromise() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Message.TimeoutNow(GROUP, 3, 2, 1, new EntryId(1, 1)));
@@ -155,7 +155,7 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd4ALeaseIsAsOldAsTheSendingOfARoundThatAMajorityHasHeard() {
+    void rd4ALeaseStartsWhenAConfirmedRoundWasSent() {
         Checkers checkers = Actor.only(new LeaseKept());
         Actor leader = new Actor(checkers, 1, 3).is(Role.LEADER, 2, 1, 0).gets(new Input.Tick(100));
         Actor voter = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 2, 1, 0);
@@ -193,7 +193,7 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd6AfterARestartNothingIsReadUntilAQuestionOfThisLifeWasAnswered() {
+    void rd6ReadsAfterARestartNeedANewReadIndex() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         breaks("RD6", () -> checkers.reading(node, 0, 9));
@@ -202,7 +202,7 @@ class ReadCheckersTest {
         checkers.reading(node, 5, 9);
         breaks("RD6", () -> checkers.reading(node, 6, 9));
         node.restarts().gets(new Input.ReadAsked(100));
-        // answers to the life before
+        // Replies to the previous incarnation.
         checkers.answering(node, Long.MIN_VALUE, 9);
         checkers.answering(node, 99, 9);
         breaks("RD6", () -> checkers.reading(node, 5, 9));
@@ -211,7 +211,7 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd6NothingButLocalIsKnownBeforeAnyCommitWasHeardOf() {
+    void rd6OnlyLocalReadsRunBeforeTheCommitIndexIsKnown() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);

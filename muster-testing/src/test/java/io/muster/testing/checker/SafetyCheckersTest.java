@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** S1 to S16: each is told of something that is allowed, and of the least that is not. */
+/** Tests the checkers S1 to S16, each with a legal case and a minimal violation. */
 class SafetyCheckersTest {
     private static final Input TICK = new Input.Tick(1);
 
@@ -70,7 +70,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aLeaderCutsNothingOfItsLog() {
+    void aLeaderNeverTruncatesItsLog() {
         Actor node =
                 new Actor(only(new LeaderAppendOnly()), 1, 3).appends(1, true).appends(1, true);
         node.is(Role.FOLLOWER, 2, 2, 0).cuts(2);
@@ -79,7 +79,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void equalEntriesHaveEqualPasts() {
+    void equalEntriesHaveEqualPrefixes() {
         List<Actor> nodes = three(new ArrayList<>(), new LogMatching());
         for (Actor node : nodes.subList(0, 2)) {
             node.gets(TICK, state(Role.FOLLOWER, 2, 0, 2), () -> node.appends(1, true)
@@ -93,7 +93,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void whoeverIsElectedHoldsWhatIsCommitted() {
+    void aNewLeaderHoldsAllCommittedEntries() {
         List<Actor> nodes = three(new ArrayList<>(), new LeaderCompleteness(committed));
         nodes.get(0).appends(1, true);
         committed.extend(nodes.get(0).journal().issued(), 1, 1);
@@ -102,7 +102,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void allApplyTheSameInTheirOrder() {
+    void allNodesApplyTheSameEntriesInOrder() {
         List<Actor> nodes = three(new ArrayList<>(), new StateMachineSafety());
         Checkers checkers = only(new StateMachineSafety());
         checkers.applying(nodes.get(0), entry(1, 1, "a"));
@@ -112,7 +112,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void whatIsCommittedStaysWhatItIs() {
+    void committedEntriesNeverChange() {
         List<Actor> nodes = three(new ArrayList<>(), new CommittedImmutable(committed));
         nodes.get(0).appends(1, true).gets(TICK, state(Role.FOLLOWER, 1, 1, 1));
         nodes.get(1).appends(1, true).gets(TICK, state(Role.FOLLOWER, 1, 1, 1));
@@ -140,7 +140,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aFollowerCommitsWhatItsLeaderHasComparedOnly() {
+    void aFollowerCommitsOnlyEntriesMatchedWithItsLeader() {
         List<Actor> nodes = three(new ArrayList<>(), new FollowerCommit());
         Message beat = new Message.Heartbeat(GROUP, 1, 2, 1, 1, 1, 0);
         Actor compared = nodes.get(1).is(Role.FOLLOWER, 1, 1, 0);
@@ -153,7 +153,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void anAcknowledgementLeavesWhenItsEntriesAreDurable() {
+    void anAcknowledgementIsSentOnlyForDurableEntries() {
         Actor node = new Actor(only(new AckDurable()), 2, 3).is(Role.FOLLOWER, 1, 1, 0);
         Message append = new Message.Append(
                 GROUP, 1, 2, 1, 1, EntryId.ZERO, 0, List.of(new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY)));
@@ -164,7 +164,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aVoteLeavesWhenItIsDurable() {
+    void aVoteIsSentOnlyWhenDurable() {
         Actor node = new Actor(only(new VoteDurable()), 2, 3).saves(3, 1, false);
         Message vote = new Message.VoteReply(GROUP, 2, 1, 3, false, 1, true);
         breaks("S11", () -> node.says(vote));
@@ -172,7 +172,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void nothingOfANodeGoesBack() {
+    void termsAndIndexesNeverDecrease() {
         Actor node = new Actor(only(new Monotonic()), 1, 3).saves(2, 1, true);
         breaks("S12", () -> node.saves(2, 3, true));
         node.is(Role.FOLLOWER, 2, 1, 3).gets(TICK, state(Role.FOLLOWER, 2, 4, 4));
@@ -187,7 +187,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void whatIsCommittedIsNeverCutOff() {
+    void committedEntriesAreNeverTruncated() {
         List<Actor> nodes = three(new ArrayList<>(), new NoTruncateCommitted(committed));
         nodes.get(0).appends(1, true);
         committed.extend(nodes.get(0).journal().issued(), 1, 1);
@@ -197,7 +197,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aLeaderBelievesOfAFollowerWhatIsTrue() {
+    void theMatchIndexReflectsTheFollowersLog() {
         List<Actor> nodes = new ArrayList<>();
         three(nodes, new MatchIndexTrue(nodes));
         Actor leader = nodes.get(0).appends(1, true);

@@ -36,7 +36,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s21AMessageForSomebodyElseChangesNothing() {
+    void s21AMisaddressedMessageChangesNothing() {
         for (Message foreign : List.of(beat(GROUP + 1, 2, 1, 9), beat(GROUP, 2, 3, 9), beat(GROUP, 1, 1, 9))) {
             Actor node = new Actor(Actor.only(new NoCrossTalk()), 1, 3);
             node.gets(foreign);
@@ -78,7 +78,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s22NothingIsEverLessThanZero() {
+    void s22CountersAreNeverNegative() {
         Actor node = new Actor(Actor.only(new CountersReturn()), 1, 3);
         node.gets(new Input.Tick(1), leader(new Status.Backlog(10, 2, 3, 1, 90), peer(2, 6, 10)));
         for (Status.Backlog negative : List.of(
@@ -93,7 +93,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s22NothingIsUnderWayAtRestExceptToWhoIsAway() {
+    void s22IdleCountersAreZeroExceptForAbsentPeers() {
         CountersReturn checker = new CountersReturn();
         Actor node = new Actor(Actor.only(checker), 1, 3);
         node.status = leader(Status.Backlog.NONE, peer(2, 6, 0), peer(3, 9, 40));
@@ -110,7 +110,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23TimeNeverFallsInOneLife() {
+    void s23TicksNeverDecreaseWithinAnIncarnation() {
         Actor node = lively().gets(new Input.Tick(5)).gets(new Input.Tick(5)).gets(new Input.Tick(9));
         breaks("S23", () -> node.gets(new Input.Tick(8)));
         lively().gets(new Input.Tick(5)).restarts().gets(new Input.Tick(1));
@@ -124,7 +124,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23OnlyWhatWasHandedOverInThisLifeIsReportedAsApplied() {
+    void s23OnlyEntriesOfThisIncarnationAreReportedAsApplied() {
         Checkers checkers = Actor.only(new NoStaleEffect());
         Actor node = new Actor(checkers, 1, 3);
         checkers.applying(node, new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY));
@@ -152,7 +152,7 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23AMessageOfThisTermAndAnAnswerToAPreVoteMayChangeMuch() {
+    void s23CurrentMessagesAndPreVoteRepliesMayChangeState() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
     }

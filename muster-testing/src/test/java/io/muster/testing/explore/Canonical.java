@@ -5,18 +5,11 @@ import io.muster.raft.Message;
 import io.muster.raft.Role;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Messages that do the same become the same. What is only a name, the number of a round or a request, gets one that
- * depends on nothing but what it names.
- */
+/** Normalizes equivalent messages by replacing round and request numbers with canonical values. */
 final class Canonical {
     private Canonical() {}
 
-    /**
-     * The form in which a message travels.
-     *
-     * @return null if it need not travel
-     */
+    /** Returns the canonical form of a message, or null if it can be dropped. */
     static @Nullable Message of(Message message) {
         if (saysNothing(message)) {
             return null;
@@ -46,10 +39,7 @@ final class Canonical {
         return message;
     }
 
-    /**
-     * Whether a message does nothing but tell a term: whoever is in an earlier one follows, all others ignore it. A
-     * refused vote names in its round the term for which it was asked.
-     */
+    /** Returns whether a message only reports a term. The round of a refused vote holds the requested term. */
     static boolean teaches(Message message) {
         return switch (message) {
             case Message.AppendReply reply -> !reply.accepted() && reply.match() == 0;
@@ -66,9 +56,9 @@ final class Canonical {
     }
 
     /**
-     * What can only lead to less. A vote refused in its own term keeps a later vote of this voter from counting. The
-     * answer to a heartbeat makes a leader send again what it has sent, keeps it from stepping down, and confirms
-     * reads; there are none here, and it steps down only where a move says so.
+     * Returns whether a message can be dropped without losing reachable states. A vote refused in its own term only
+     * prevents a later grant from counting. A heartbeat reply only causes resends, confirms reads and prevents a
+     * step-down; the search has no reads, and leaders step down only by explicit moves.
      */
     static boolean saysNothing(Message message) {
         return (message instanceof Message.VoteReply reply && !reply.granted() && reply.term() == reply.round())
@@ -76,8 +66,8 @@ final class Canonical {
     }
 
     /**
-     * Whether a message can never again do anything at its receiver: what it is about is over there for good, since a
-     * term that is durable never falls, and a node that is not candidate or leader of a durable term never will be.
+     * Returns whether a message is permanently obsolete for its receiver. A durable term never decreases, and a node
+     * that is neither candidate nor leader in that term never will be.
      */
     static boolean isOver(Message message, LocalState receiver) {
         if (message.term() > receiver.durableTerm) {

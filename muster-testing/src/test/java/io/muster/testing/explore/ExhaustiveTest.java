@@ -33,9 +33,9 @@ class ExhaustiveTest {
         assertTrue(result.states() > 600_000 && result.depth() > 40, result::toString);
     }
 
-    /** With commit indexes told by heartbeats there are too many states to see all: all within some twenty moves. */
+    /** With heartbeats the state space is too large, so this covers only about twenty moves. */
     @Test
-    void aLargerScopeKeepsAllInvariantsAsFarAsItIsSeen() {
+    void aPartialSearchOfALargerScopeKeepsAllInvariants() {
         String wanted = System.getProperty("muster.explore", "3,2,2,1,0,true,300000");
         String[] parts = wanted.split(",", -1);
         int[] numbers = new int[parts.length];
@@ -82,7 +82,7 @@ class ExhaustiveTest {
     }
 
     @Test
-    void whatTheFingerprintLeavesOutIsStillThere() {
+    void fieldsExcludedFromTheFingerprintStillExist() {
         assertEquals(List.of(), Fingerprint.stale());
     }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Explorer {
-    /** What was found. */
+    /** The result of a search. */
     record Result(
             int states,
             int depth,
@@ -62,7 +62,7 @@ final class Explorer {
     private final LongSet visited = new LongSet();
     private final int messagesFrom;
     private final List<Renaming> renamings;
-    // of each state found, in the order of discovery
+    // The parent and move of each state, in order of discovery.
     private int[] parents = new int[1 << 16];
     private int[] moves = new int[1 << 16];
     private int found;
@@ -195,7 +195,7 @@ final class Explorer {
         if (mayCampaign && from.role != Role.LEADER && from.term < scope.terms()) {
             codes[count++] = Nodes.CAMPAIGN;
         }
-        if (from.hasNews) {
+        if (from.hasUnannouncedCommit) {
             codes[count++] = Nodes.BEAT;
         }
         int proposed = state[SPENT] & 0xF;

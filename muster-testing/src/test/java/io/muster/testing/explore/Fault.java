@@ -7,23 +7,12 @@ interface Fault {
     /** No mistake. */
     Fault NONE = new Fault() {};
 
-    /**
-     * Bends what a replica is told.
-     *
-     * @param message what arrived
-     * @return what it gets
-     */
+    /** Alters an incoming message. */
     default Message arriving(Message message) {
         return message;
     }
 
-    /**
-     * Bends what a replica says.
-     *
-     * @param message what it sent
-     * @param lastIndex last index of its log
-     * @return what leaves
-     */
+    /** Alters an outgoing message, given the last index of the sender's log. */
     default Message leaving(Message message, long lastIndex) {
         return message;
     }
@@ -37,11 +26,7 @@ interface Fault {
         return false;
     }
 
-    /**
-     * Whether the invariants that look inside of one node are on; without them only what nodes do to each other shows.
-     *
-     * @return false to search blindly
-     */
+    /** Returns whether the single-node invariants are checked in addition to those between nodes. */
     default boolean looksInside() {
         return true;
     }

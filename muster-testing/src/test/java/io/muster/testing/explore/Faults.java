@@ -12,7 +12,7 @@ enum Faults implements Fault {
             return true;
         }
     },
-    /** The same, and nobody looks inside of the nodes. */
+    /** Like {@link #LYING_DISK}, without the single-node invariants. */
     LYING_DISK_SEEN_FROM_OUTSIDE {
         @Override
         public boolean lies() {

@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * is named below, each with its reason. Test only: the core has no hook for this.
  */
 final class Fingerprint {
-    /** Constants of a search, and what is written down elsewhere: the log by the specimen, randomness not at all. */
+    /** Types that are constant during a search, recorded elsewhere, or irrelevant. */
     private static final Set<String> TYPES_IGNORED = new TreeSet<>(Set.of(
             ReplicaConfig.class.getName(),
             ReplicationLimits.class.getName(),
@@ -38,7 +38,7 @@ final class Fingerprint {
             // equal to the log that the specimen keeps
             TermRuns.class.getName(),
             "io.muster.raft.LogTail",
-            // draws lengths of waits and numbers of rounds: the first never pass here, the second are made canonical
+            // Only determines timeouts, which do not elapse here, and round numbers, which are normalized.
             "io.muster.raft.SplitMix"));
 
     /** Time does not pass in a search except where a campaign makes all waits end; then none of these matters. */
@@ -47,7 +47,7 @@ final class Fingerprint {
             "ReplicaState.leaderContact",
             "ReplicaState.commitSavedAt",
             "ReplicaState.eagerRounds",
-            // binds for no time at all, since there are no leases
+            // Always expired, because leases are disabled.
             "ReplicaState.withheldUntil",
             "Follower.deadline",
             "Candidate.deadline",
@@ -59,7 +59,7 @@ final class Fingerprint {
             "Progress.confirmedAt",
             "Progress.lostAt",
             "Pending.since",
-            // made canonical at the border of the node
+            // Normalized in incoming and outgoing messages.
             "Candidate.round",
             "Replication.request"));
 
@@ -162,7 +162,7 @@ final class Fingerprint {
         });
     }
 
-    @SuppressWarnings("NullAway") // the value may be null, and walk knows
+    @SuppressWarnings("NullAway") // walk() accepts null
     private static Object value(Field field, Object of) {
         try {
             return field.get(of);
@@ -186,7 +186,7 @@ final class Fingerprint {
                         .append(vote.pre())
                         .append(vote.last());
             case Message.AppendReply reply
-            when !Canonical.teaches(reply) -> // accepted first, to be found above
+            when !Canonical.teaches(reply) -> // The accepted flag comes first, to match ACKNOWLEDGES.
                 text.append("AppendReply(")
                         .append(reply.accepted() ? 'y' : 'n')
                         .append(' ')
@@ -223,8 +223,8 @@ final class Fingerprint {
     }
 
     /**
-     * Messages that wait for storage. All that wait leave together, since a search forces everything at once; then only
-     * the last acknowledgement leaves, and of the others it makes no difference in which order or how often.
+     * Adds the held messages as a set. A search syncs all writes at once, so only the last acknowledgement is sent, and
+     * the order and repetition of the other messages do not matter.
      */
     private void once(Collection<?> held) {
         int start = text.length();

@@ -52,7 +52,7 @@ final class History {
         return new History(leaders, new int[0], new int[0]);
     }
 
-    /** S1 and S4: who becomes leader is the first of its term and holds what lower terms have committed. */
+    /** Checks S1 and S4: a new leader is the first of its term and holds all earlier committed entries. */
     History elected(LocalState node) {
         int term = (int) node.term;
         if (leaders[term] >= 0) {
@@ -72,7 +72,7 @@ final class History {
         return new History(changed, committed, committedIn);
     }
 
-    /** S5 and S6: what a node takes for committed, and so applies, is what every other takes for it. */
+    /** Checks S5 and S6: all nodes agree on the committed entries. */
     History commits(LocalState node) {
         int common = (int) Math.min(node.commit, committed.length);
         if (node.commit > node.log.length || !LocalState.agree(node.log, committed, common)) {

@@ -17,7 +17,7 @@ final class LocalState {
     static final class Step {
         /** Null if the move cannot happen. */
         final @Nullable LocalState to;
-        /** Numbers of the messages that leave. */
+        /** The ids of the messages sent. */
         final int[] sent;
         /** Whether a suffix of the log was cut. */
         final boolean cut;
@@ -44,12 +44,12 @@ final class LocalState {
     final long durableTerm;
     final long durableVote;
     final int waiting;
-    final boolean hasNews;
+    final boolean hasUnannouncedCommit;
     /** Term and value of each entry, from index 1 on. */
     final int[] log;
-    /** The same of what survives a crash. */
+    /** The durable part of the log, in the same form. */
     final int[] disk;
-    /** What a leader believes of each node; empty elsewhere. */
+    /** A leader's match index for each node; empty for other roles. */
     final long[] match;
 
     LocalState(int id, Specimen from, @Nullable LocalState parent, @Nullable Move move, int nodes) {
@@ -64,7 +64,7 @@ final class LocalState {
         durableTerm = from.durableState().term();
         durableVote = from.durableState().votedFor();
         waiting = from.waiting();
-        hasNews = from.hasNews();
+        hasUnannouncedCommit = from.hasUnannouncedCommit();
         log = from.issued().stream()
                 .mapToInt(entry -> (int) entry.term() << 8 | Specimen.value(entry))
                 .toArray();

@@ -1,6 +1,6 @@
 package io.muster.testing.explore;
 
-/** Numbers that were seen, without a box for each. */
+/** A set of primitive longs. */
 final class LongSet {
     private long[] slots = new long[1 << 16];
     private int size;

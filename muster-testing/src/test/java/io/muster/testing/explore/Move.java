@@ -12,7 +12,7 @@ sealed interface Move {
         }
     }
 
-    /** Its patience ends, its pre-vote succeeds, it asks for votes in a new term. */
+    /** The node times out, wins its pre-vote and requests votes in a new term. */
     record Campaign() implements Move {}
 
     /** A caller proposes. */

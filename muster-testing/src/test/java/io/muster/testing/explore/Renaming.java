@@ -47,7 +47,7 @@ final class Renaming {
     }
 
     int message(int number, Nodes nodes) {
-        messages = room(messages, number);
+        messages = ensureCapacity(messages, number);
         if (messages[number] < 0) {
             int image = nodes.number(rename(nodes.message(number)));
             messages[number] = image;
@@ -56,14 +56,14 @@ final class Renaming {
     }
 
     int state(int id, Nodes nodes) {
-        states = room(states, id);
+        states = ensureCapacity(states, id);
         if (states[id] < 0) {
             states[id] = nodes.image(nodes.state(id), this).id;
         }
         return states[id];
     }
 
-    private static int[] room(int[] images, int index) {
+    private static int[] ensureCapacity(int[] images, int index) {
         if (index < images.length) {
             return images;
         }

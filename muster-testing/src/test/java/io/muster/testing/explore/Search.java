@@ -3,11 +3,11 @@ package io.muster.testing.explore;
 import java.util.List;
 import java.util.function.Function;
 
-/** The exhaustive search, for a mutant: loaded by its loader, and asked in strings only. */
+/** Runs the exhaustive search in a mutant's class loader, exchanging only strings with the test. */
 public final class Search implements Function<List<String>, String> {
     private static final int STATES_MAX = 2_000_000;
 
-    /** For the test, which makes it by name. */
+    /** Called by reflection. */
     public Search() {}
 
     /**

@@ -39,7 +39,7 @@ final class Specimen implements NodeView {
     private static final int GROUP = 1;
     private static final int PATIENCE = 1_000;
     private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 100);
-    // one entry a message, one message in flight: more is speed, and multiplies states
+    // One entry per message and one message in flight. Larger limits would only multiply the states.
     private static final ReplicationLimits LIMITS =
             new ReplicationLimits(1, 1, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10, 100);
 
@@ -63,7 +63,7 @@ final class Specimen implements NodeView {
     private boolean cut;
     private boolean beating;
     private boolean enabled = true;
-    // what the leaders of the present term have told, for S9; equal to what the replica keeps if that is right
+    // The term and commit index announced by the leader, tracked independently to check S9.
     private long toldTerm;
     private long toldCommit;
     // number of the round of each of its own campaigns, by term
@@ -159,18 +159,18 @@ final class Specimen implements NodeView {
     }
 
     /** Whether it has a commit index to tell. */
-    boolean hasNews() {
+    boolean hasUnannouncedCommit() {
         return scope.heartbeats() && status.role() == Role.LEADER && status.commit() > beatCommit;
     }
 
-    /** What left since the last call. */
+    /** Returns the messages sent since the last call. */
     List<Message> takeSent() {
         List<Message> taken = List.copyOf(sent);
         sent.clear();
         return taken;
     }
 
-    /** Everything that decides what it will do. */
+    /** Returns all state that determines future behaviour. */
     String fingerprint() {
         StringBuilder text = new StringBuilder(Fingerprint.of(replica, effects));
         text.append('|').append(ids(issued)).append('|').append(ids(durable)).append('|');
@@ -228,7 +228,7 @@ final class Specimen implements NodeView {
     private void deliver(Message message) {
         Message arriving = message;
         if (message instanceof Message.Vote && status.role() == Role.FOLLOWER && status.leader() != 0) {
-            // its connection to the leader flickers, so that it does not refuse out of loyalty
+            // Briefly disconnect the leader, so that recent leader contact does not prevent the vote.
             long leader = status.leader();
             step(new Input.PeerUnreachable(leader));
             step(new Input.PeerReachable(leader));
@@ -242,7 +242,7 @@ final class Specimen implements NodeView {
                     rounds.getOrDefault(reply.round(), -1L),
                     reply.granted());
         } else if (message instanceof Message.AppendReply reply && !reply.accepted()) {
-            // nobody loses entries in a search, so it answers nothing that was asked after they were acknowledged
+            // No node loses entries in a search, so use a request id that predates every acknowledgement.
             arriving = new Message.AppendReply(
                     reply.group(), reply.from(), reply.to(), reply.term(), 0, false, reply.match(), reply.hint());
         } else if (message.term() >= status.term()

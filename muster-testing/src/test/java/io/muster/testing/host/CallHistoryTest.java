@@ -22,13 +22,13 @@ class CallHistoryTest {
     private final CallHistory history = new CallHistory(group);
     private long sequence;
 
-    private void apply(String life, long before, long index, int command, int result, long digest) {
+    private void apply(String incarnation, long before, long index, int command, int result, long digest) {
         group.applied(
                 before,
                 index,
                 0,
                 new GroupWitness.Step(
-                        life,
+                        incarnation,
                         "Ledger.add(int)",
                         bytes(command),
                         new CommandId(7, index),

@@ -21,9 +21,9 @@ import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
 
-/** Properties over histories that jqwik draws; it takes operations out of one that fails while it still does. */
+/** Property tests on histories that jqwik generates and shrinks. */
 class GeneratedHistoriesTest {
-    /** A legal history, and a source of chance for whoever spoils it. */
+    /** A legal history and a seed for mutating it. */
     record Drawn(Kind kind, List<Operation> operations, long chance) {}
 
     @Provide
@@ -31,7 +31,7 @@ class GeneratedHistoriesTest {
         return drawn(150, Arbitraries.of(0, 2, 10));
     }
 
-    /** To refuse one takes the whole search. */
+    /** Kept moderate, because rejecting a history requires a complete search. */
     @Provide
     Arbitrary<Drawn> middlingHistories() {
         return drawn(100, Arbitraries.of(0, 2, 10));
@@ -133,8 +133,8 @@ class GeneratedHistoriesTest {
     }
 
     /**
-     * What a violation says holds: its beginning is an order that explains itself and has everything that returned
-     * before the stopper, and what was called before the return of the stopper is illegal alone.
+     * Verifies a reported violation. Its prefix must be legal and contain everything that returned before the blocking
+     * operation, and the operations called before that one returned must be illegal on their own.
      */
     private static <S> void demandTrue(Model<S> model, List<Operation> operations, Verdict.Violation violation) {
         Operation stopper = violation.misfits().getFirst();

@@ -53,7 +53,7 @@ final class Histories {
         return legal(kind, Collections.nCopies(count, new SplittableRandom(seed)), unknownPercent, overlap);
     }
 
-    /** The same with a source of chance for each operation: without some of them it is still legal. */
+    /** Uses a random source per operation, so that the history stays legal when shrinking removes some. */
     static List<Operation> legal(Kind kind, List<SplittableRandom> chances, int unknownPercent, int overlap) {
         return new Histories(kind, unknownPercent, overlap).draw(kind.model(), chances);
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * says why in its comment. Values are never written twice, and nothing but a write brings one.
  */
 enum Mutation {
-    /** A read sees what nobody wrote; a counter more than all adds together. */
+    /** A read returns a value that was never written, or a count above the sum of all adds. */
     PHANTOM {
         @Override
         @Nullable

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One history for each way to lie to a caller, each beside a legal one that looks like it. */
+/** Tests each kind of violation against a similar legal history. */
 class PlantedViolationTest {
     private static Verdict judge(Model<?> model, String history) {
         return Linearizability.check(model, History.parse(history));
@@ -159,7 +159,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void explanationShowsTheLongestOrderedBeginningAndWhatFitsNowhere() {
+    void explanationShowsTheLinearizablePrefixAndTheConflictingOperations() {
         Verdict.Violation violation = illegal(Models.register(), """
                 1 10 20 write k a -> ok nil
                 2 15 45 write k b -> ok nil

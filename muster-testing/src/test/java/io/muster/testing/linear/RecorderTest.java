@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written down, by whom and when, and how it looks in a file. */
+/** Tests the recording of calls and the file format of histories. */
 class RecorderTest {
     @Test
-    void callsOfManyThreadsAreRecordedAndExplained() throws InterruptedException {
+    void concurrentCallsAreRecordedAsALinearizableHistory() throws InterruptedException {
         Recorder recorder = new Recorder();
         AtomicLong counter = new AtomicLong();
         List<Thread> threads = new ArrayList<>();
@@ -38,7 +38,7 @@ class RecorderTest {
     }
 
     @Test
-    void everyMomentIsLaterThanTheOneBefore() {
+    void timestampsIncreaseStrictly() {
         AtomicLong clock = new AtomicLong(5);
         Recorder recorder = new Recorder(clock::get);
         Recorder.Call one = recorder.call(1, "put", "k", "a");
@@ -53,7 +53,7 @@ class RecorderTest {
     }
 
     @Test
-    void openCallsAreUnknownAndLateAnswersReplaceDoubt() {
+    void openCallsAreUnknownUntilALateAnswerArrives() {
         Recorder recorder = new Recorder(() -> 0);
         Recorder.Call late = recorder.call(1, "put", "k", "a");
         Recorder.Call open = recorder.call(2, "put", "k", "b");
@@ -79,7 +79,7 @@ class RecorderTest {
     }
 
     @Test
-    void fileHoldsEveryTextThatAValueMayBe(@TempDir Path directory) throws IOException {
+    void anyValueRoundTripsThroughAFile(@TempDir Path directory) throws IOException {
         Recorder recorder = new Recorder(() -> 0);
         List<String> values = List.of(
                 "",
@@ -108,7 +108,7 @@ class RecorderTest {
     }
 
     @Test
-    void commentsAndEmptyLinesSayNothing() {
+    void commentsAndEmptyLinesAreIgnored() {
         assertEquals(
                 1,
                 History.parse("# a comment\n\n1 0 1 get k -> ok nil\n")
@@ -117,7 +117,7 @@ class RecorderTest {
     }
 
     @Test
-    void lineThatIsNoneIsRefusedWithItsNumber() {
+    void aMalformedLineIsRefusedWithItsNumber() {
         for (String line : List.of(
                 "1 2 get k -> ok nil",
                 "1 2 3 get k ok nil",

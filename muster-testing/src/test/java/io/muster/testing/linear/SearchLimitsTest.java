@@ -51,7 +51,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void dozensOfUnknownOutcomesAreCheapWhereAnswersTell() {
+    void manyUnknownOutcomesAreCheapWithInformativeResults() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             operations.add(
@@ -87,7 +87,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void whatIsTooHardIsUnknownAndCountsAsFailure() {
+    void anExhaustedBudgetIsUndecidedAndFails() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(ok(i, i, 1_000, Action.of("append", "k", "e" + i)));
@@ -101,7 +101,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void violationOfOneKeyOutweighsTheDoubtAboutAnother() {
+    void aViolationTakesPrecedenceOverAnUndecidedKey() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(ok(i, i, 1_000, Action.of("append", "a", "e" + i)));

@@ -36,7 +36,7 @@ class BrokenSystemTest {
 
     /** What is broken, and in how many of the seeds it must be noticed at least. */
     enum Fault {
-        /** Nothing: no seed may be blamed. */
+        /** No fault, so every seed must pass. */
         NONE(0, PlainClient.Vice.NONE),
         /** A linearizable read is answered from whatever the node has. */
         LOCAL_READS(10, PlainClient.Vice.READS_LOCALLY),
@@ -56,7 +56,7 @@ class BrokenSystemTest {
         }
     }
 
-    /** A map in place of the model that tells the oracle. */
+    /** A state machine that does not report to the oracle. */
     private static final class StandIn implements SimState {
         private final boolean forgetful;
         private final TreeMap<Integer, Long> values = new TreeMap<>();
@@ -122,7 +122,7 @@ class BrokenSystemTest {
 
     @ParameterizedTest
     @EnumSource
-    void historyGivesItAway(Fault fault) {
+    void theHistoryRevealsTheInjectedBug(Fault fault) {
         int noticed = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             Verdict verdict = Linearizability.check(Models.keyValue(), run(fault, seed));
@@ -140,7 +140,7 @@ class BrokenSystemTest {
     }
 
     @Test
-    void localReadOfAnIsolatedNodeIsNoLinearizableOne() {
+    void aLocalReadOnAnIsolatedNodeIsNotLinearizable() {
         SimCluster cluster = SimCluster.start(31, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -23,25 +23,21 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/**
- * Looks for a mutant. Loaded by the mutant's own loader, so that all it runs is the mutant; it speaks to the gate in
- * strings only.
- */
+/** Runs scripts, seeds and tests in a mutant's class loader, exchanging only strings with the gate. */
 public final class Hunt implements Function<List<String>, String> {
     /** Seeds tried before unit tests, and in all. */
     private static final int SEEDS_FIRST = 8;
 
     private static final int SEEDS = Integer.getInteger("muster.mutant.seeds", 200);
 
-    /** For the gate, which makes it by name. */
+    /** Called by reflection. */
     public Hunt() {}
 
     /**
-     * Looks in some places, then runs scripts, seeds and tests until one fails.
+     * Tries the known killers, then runs scripts, seeds and tests until one fails.
      *
-     * @param where places where a mutant was noticed before, as this method tells them; then, unless only these places
-     *     are to be looked at, an empty text and the names of unit test classes
-     * @return where it was noticed, a colon, and what was said there; empty if nothing noticed it
+     * @param where the known killers, optionally followed by an empty string and unit test classes for a full search
+     * @return the killer, a colon and its failure; empty if the mutant survived
      */
     @Override
     public String apply(List<String> where) {
@@ -53,7 +49,7 @@ public final class Hunt implements Function<List<String>, String> {
             }
         }
         String killer = known < 0 ? "" : everywhere(where.subList(known + 1, where.size()));
-        // alone as well: what fails only beside others says nothing of the mutant
+        // Rerun the killer alone, to rule out interference between tests.
         return killer.isEmpty() ? "" : again(killer.substring(0, killer.indexOf(':')));
     }
 
@@ -78,7 +74,7 @@ public final class Hunt implements Function<List<String>, String> {
         };
     }
 
-    /** All of them, or the one of a name. */
+    /** Runs all scripts, or only the named one. */
     private static String scripts(String only) {
         try (Stream<Path> files = Files.walk(Path.of("src/test/resources/scripts"))) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
@@ -101,7 +97,7 @@ public final class Hunt implements Function<List<String>, String> {
         }
     }
 
-    /** That a script answers otherwise, or cannot go on, shows only a change. A harmless one does that too. */
+    /** Returns whether a failure kills the mutant. Different output or a stuck script may be harmless, and does not. */
     private static boolean isVerdict(Throwable failure) {
         boolean stuck = failure instanceof ScriptFailure
                 && failure.getCause() != null

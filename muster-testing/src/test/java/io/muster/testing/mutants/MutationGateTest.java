@@ -166,7 +166,7 @@ class MutationGateTest {
         return killer.substring(0, killer.indexOf(':'));
     }
 
-    /** Where each was noticed the last time. */
+    /** Returns the recorded killer of each mutant. */
     private static Map<String, String> killers() throws IOException {
         Map<String, String> killers = new TreeMap<>(byNumber());
         for (String line : Files.readAllLines(KILLERS)) {
@@ -205,7 +205,7 @@ class MutationGateTest {
         MutantLoader loader = MutantLoader.of(mutant, tests);
         Thread.currentThread().setContextClassLoader(loader);
         Object hunt = loader.loadClass(Hunt.class.getName()).getConstructor().newInstance();
-        @SuppressWarnings("unchecked") // the same interface, of the platform, in both worlds
+        @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> run = (Function<List<String>, String>) hunt;
         return run.apply(where);
     }

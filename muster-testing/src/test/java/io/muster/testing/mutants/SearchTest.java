@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SearchTest {
     @ParameterizedTest
     @CsvSource({"MU13, S8", "MU14, S9"})
-    void theExhaustiveSearchFindsTheFamousMistakes(String id, String invariant) throws Exception {
+    void theExhaustiveSearchFindsKnownRaftBugs(String id, String invariant) throws Exception {
         Mutant mutant = MutationGateTest.catalogue().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
         MutantLoader loader = MutantLoader.of(mutant, ClassLoader.getPlatformClassLoader());
         Object made = loader.loadClass(Search.class.getName()).getConstructor().newInstance();
-        @SuppressWarnings("unchecked") // the same interface, of the platform, in both worlds
+        @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> search = (Function<List<String>, String>) made;
         String violation = search.apply(List.of());
         assertTrue(violation.startsWith(invariant), id + " was found by: " + violation);

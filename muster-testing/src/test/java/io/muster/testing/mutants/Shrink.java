@@ -14,7 +14,7 @@ import java.util.function.Function;
 public final class Shrink implements Function<List<String>, String> {
     static final String SMALL = "repeat the minimised run with: ";
 
-    /** For the test, which makes it by name. */
+    /** Called by reflection. */
     public Shrink() {}
 
     /**

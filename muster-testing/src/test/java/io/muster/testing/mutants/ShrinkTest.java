@@ -24,14 +24,14 @@ class ShrinkTest {
 
     @ParameterizedTest
     @CsvSource({"MU12, 0", "MU62, 12", "MU66, 0"})
-    void aFailingSeedNamesItsLineItsEventsAndAFewFaultsThatFailAlike(String id, long from) throws Exception {
+    void aFailingSeedReportsItsCommandEventsAndMinimalFaults(String id, long from) throws Exception {
         Mutant mutant = MutationGateTest.catalogue().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
         MutantLoader loader = MutantLoader.of(mutant, ClassLoader.getPlatformClassLoader());
         Object made = loader.loadClass(Shrink.class.getName()).getConstructor().newInstance();
-        @SuppressWarnings("unchecked") // the same interface, of the platform, in both worlds
+        @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> mutated = (Function<List<String>, String>) made;
 
         String report = mutated.apply(List.of(String.valueOf(from), "100"));

@@ -33,7 +33,7 @@ class PartitionShapeTest {
         return shape.cut(size, victim, ways, random);
     }
 
-    /** Everything that can be drawn. */
+    /** Returns the distinct partitions found by repeated random sampling. */
     private Set<String> all(PartitionShape shape, int size, int victim, Ways ways) {
         TreeSet<String> all = new TreeSet<>();
         for (int i = 0; i < 2_000; i++) {

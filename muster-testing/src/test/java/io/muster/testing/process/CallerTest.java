@@ -43,7 +43,7 @@ class CallerTest {
     }
 
     @Test
-    void insistingEndsWithTheFirstAnswerThatSettlesIt() {
+    void retriesEndOnceTheOutcomeIsKnown() {
         Deque<Answer> answers = new ArrayDeque<>(List.of(UNKNOWN, DEFINITE, OK, ODD));
         assertEquals(OK, caller(false).insist(node -> answers.removeFirst()));
         assertEquals(1, answers.size());
@@ -52,7 +52,7 @@ class CallerTest {
     }
 
     @Test
-    void writesThatDoNotComeAreMissed() {
+    void anUnmetConditionThrowsAnAssertionError() {
         assertThrows(AssertionError.class, () -> Await.until("never", Duration.ZERO, () -> false));
         Scene.demand(true, "nothing");
         assertEquals(
@@ -62,7 +62,7 @@ class CallerTest {
     }
 
     @Test
-    void theReportIsOneLineThatTellsAll() {
+    void theReportSummarizesTheRunInOneLine() {
         Report report = new Report(
                 "kill leader",
                 Duration.ofSeconds(30),

@@ -63,7 +63,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void aProcessThatIgnoresSigtermIsToldFromOneThatEnds() {
+    void stopReportsWhetherTheProcessExitedOnSigterm() {
         NodeProcess stubborn = node("trap '' TERM; echo up; while true; do sleep 1; done");
         stubborn.start();
         Await.until("the trap is set", PATIENCE, () -> stubborn.printed().contains("up"));
@@ -75,7 +75,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void outputOfAllLivesIsKeptAndThatOfTheLastOneTold() {
+    void outputOfAllIncarnationsIsKeptAndTheLatestIsReturned() {
         NodeProcess node = node("echo life $$");
         node.start();
         assertTrue(node.ended(PATIENCE));
@@ -105,7 +105,7 @@ class NodeProcessTest {
         assertEquals(Optional.of(first), node.firstLine("life", 0));
     }
 
-    /** What the test below runs in a JVM of its own: starts a node, tells its pid, and ends without a word to it. */
+    /** Runs in a separate JVM: starts a node, prints its pid and exits without stopping it. */
     static final class Starter {
         public static void main(String[] arguments) {
             NodeProcess node = node(Path.of(arguments[0]), "echo pid $$; exec sleep 1000");

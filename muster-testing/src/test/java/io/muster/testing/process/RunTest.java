@@ -69,7 +69,7 @@ class RunTest {
         }
     }
 
-    /** Asks for what is not there, and has nothing to check. */
+    /** A workload that requests a nonexistent path. */
     private record Mistyped() implements Workload {
         @Override
         public String name() {
@@ -85,7 +85,7 @@ class RunTest {
         public void check(ProcessCluster cluster) {}
     }
 
-    /** Does nothing and says so; the callers go on for a while before it. */
+    /** A fault that does nothing and reports success. */
     private record Calm() implements Nemesis {
         @Override
         public String kind() {
@@ -140,7 +140,7 @@ class RunTest {
     }
 
     @Test
-    void aWorkloadThatIsAlwaysToldNoFailsTheRun() {
+    void aWorkloadThatIsAlwaysDeclinedFailsTheRun() {
         AssertionError failure = assertThrows(
                 AssertionError.class,
                 () -> run(Fault.NONE, List.of(new Calm()), List.of(new Writes(), new Mistyped())));
@@ -170,7 +170,7 @@ class RunTest {
     }
 
     @Test
-    void whatTheMachineCannotDoIsCountedAndWhatWasNeverTriedFails() {
+    void skippedFaultsAreCountedAndARunWithoutFaultsFails() {
         Report report = run(Fault.NONE, List.of(new FullDisk(List.of()), new FlippedBit(0.1)));
         assertEquals(Map.of(), report.faults());
         assertEquals(2, report.skipped().size());

@@ -65,7 +65,7 @@ final class TinyService {
                 socket.getOutputStream().write(answer(request, fault).getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException callerIsGone) {
-            // nobody waits for an answer
+            // The client has disconnected.
         }
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class LinksTest {
     @Test
-    void aDirectionIsTheSameWhoeverHasDialled() throws IOException {
+    void aLinkIsIndependentOfWhichSideConnected() throws IOException {
         try (ServerSocket two = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             two.setSoTimeout(20_000);
             LinkedHashMap<String, Integer> ports = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ class LinksTest {
     }
 
     @Test
-    void everyPairHasItsLinksAndStrangersHaveNone() {
+    void linksExistForEveryPairOfKnownNodes() {
         LinkedHashMap<String, Integer> ports = new LinkedHashMap<>();
         List.of("n1", "n2", "n3").forEach(id -> ports.put(id, 1));
         try (Links links = new Links(ports)) {

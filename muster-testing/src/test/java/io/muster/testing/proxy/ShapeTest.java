@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 
 class ShapeTest {
     @Test
-    void whatPassesIsNeitherDelayedNorBounded() {
+    void theDefaultShapeNeitherDelaysNorThrottles() {
         assertEquals(7, Shape.PASS.due(7, 0.5));
         assertEquals(1_000, Shape.PASS.piece(1_000));
         assertEquals(0, Shape.PASS.busyNanos(1_000));
     }
 
     @Test
-    void delayIsTheLeastAndJitterComesOnTop() {
+    void jitterIsAddedToTheMinimumDelay() {
         Shape slow = Shape.PASS.delayed(Duration.ofNanos(100), Duration.ofNanos(50));
         assertEquals(107, slow.due(7, 0));
         assertEquals(132, slow.due(7, 0.5));
     }
 
     @Test
-    void aNarrowLinkTricklesAndIsBusyForEveryByte() {
+    void aThrottledLinkSendsSmallChunksAtItsRate() {
         Shape narrow = Shape.PASS.throttled(2_000);
         assertEquals(100, narrow.piece(16_384), "a twentieth of a second at once");
         assertEquals(50, narrow.piece(50));

@@ -133,7 +133,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void whoDialsIntoABlackholeHangsAndIsResetWhenItHeals() throws IOException {
+    void aConnectionIntoABlackholeHangsAndIsResetWhenItHeals() throws IOException {
         proxy.back().vanish();
         Socket client = dial();
         say(client, "hello");
@@ -145,7 +145,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void delayedBytesAreUnderWayUntilTheirTimeHasCome() throws IOException {
+    void delayedBytesArriveAfterTheDelay() throws IOException {
         Ends ends = connect();
         proxy.forth().delay(Duration.ofHours(1), Duration.ZERO);
         say(ends.client, "slow");
@@ -189,7 +189,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aCutLeavesPartOfWhatWasSaid() throws IOException {
+    void aCutDeliversOnlyAPrefix() throws IOException {
         Ends ends = connect();
         proxy.forth().cutAfter(3);
         say(ends.client, "frame");
@@ -202,7 +202,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void whoIsRefusedCannotConnectUntilItMayPassAgain() throws IOException {
+    void connectionsAreRefusedUntilTheLinkHeals() throws IOException {
         Ends before = connect();
         proxy.forth().refuse();
         assertThrows(ConnectException.class, this::dial);

@@ -50,17 +50,17 @@ class ScriptTest {
     }
 
     @Test
-    void anAnswerNeedsACommand() {
+    void recordedOutputNeedsAPrecedingCommand() {
         assertEquals("some.script:2: output without a preceding command", mistake("# a comment\n  n1 leads\n"));
     }
 
     @Test
-    void theFirstCommandFoundsTheCluster() {
+    void theFirstCommandMustCreateTheCluster() {
         assertTrue(mistake("tick all 1\n").startsWith("some.script:1: the first command must be 'cluster'"));
     }
 
     @Test
-    void staleAnswersAreReplacedAndCommentsStay() {
+    void staleOutputIsReplacedAndCommentsAreKept() {
         String text = "# title\ncluster 1 disk=fast\n  old\n\ncampaign n1\n  old\n  old\n# end\n";
         List<String> lines = Script.parse("a", text).run().lines().toList();
         assertEquals(List.of("# title", "cluster 1 disk=fast", "", "campaign n1"), lines.subList(0, 4));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Every script answers as recorded. {@code -Dmuster.scripts.update=true} records the answers anew, to be reviewed as a
- * difference; what a script expects must hold all the same.
+ * Checks each script's output against its recording. {@code -Dmuster.scripts.update=true} rewrites the recordings for
+ * review; expectations must still hold.
  */
 class ScriptsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");
@@ -36,7 +36,7 @@ class ScriptsTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> answersAsRecorded() {
+    Stream<DynamicTest> outputMatchesTheRecording() {
         String only = System.getProperty("muster.script");
         List<Path> chosen = files().stream()
                 .filter(file -> only == null || file.endsWith(only))
@@ -65,7 +65,7 @@ class ScriptsTest {
     }
 
     @Test
-    void aScriptThatRunsTwiceAnswersTheSame() throws IOException {
+    void scriptsAreDeterministic() throws IOException {
         for (Path file : files()) {
             String text = Files.readString(file);
             assertEquals(Script.parse("x", text).run(), Script.parse("x", text).run(), String.valueOf(file));

@@ -16,7 +16,7 @@ class AgendaTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 100_000})
-    void eventsComeByTimeThenTieThenArrivalHoweverManyWait(int spread) {
+    void eventsAreOrderedByTimeThenTieBreakerThenInsertion(int spread) {
         SplittableRandom random = new SplittableRandom(spread);
         TreeSet<Planned> expected = new TreeSet<>(Comparator.comparingLong(Planned::time)
                 .thenComparingInt(Planned::tie)

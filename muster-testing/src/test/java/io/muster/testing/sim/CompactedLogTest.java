@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The production log on a simulated disk: a crash while old segments are removed or used again takes nothing along. */
+/** Checks that the production log loses nothing in a crash while segments are removed or reused. */
 class CompactedLogTest {
     private static final LogOptions OPTIONS = new LogOptions(LogOptions.SEGMENT_BYTES_MIN, 512, true);
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
@@ -49,7 +49,7 @@ class CompactedLogTest {
     @ParameterizedTest
     @EnumSource(
             names = {"WRITE_BATCH", "FORCE_BATCH", "RECYCLE_SEGMENT", "CLEAR_SEGMENT", "FORCE_SEGMENT", "DELETE_FILE"})
-    void aCrashWhileOldSegmentsAreUsedAgainTakesNothingAlong(Failpoint place) {
+    void aCrashDuringSegmentReuseLosesNothing(Failpoint place) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
             SegmentedLog log = open();
             long first = log.restored(1).terms().lastIndex() + 1;

@@ -58,7 +58,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aPowerLossTakesWhatWasNotForcedAndTheEndOfAProcessDoesNot() {
+    void unsyncedWritesSurviveAProcessCrashButNotAPowerLoss() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         file.force();
@@ -85,7 +85,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedForceMayDropItsPages() {
+    void aFailedFsyncMayDropItsPages() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_DROPPED);
@@ -97,7 +97,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedForceMayKeepItsPagesAsCleanSoThatTheNextOneLies() {
+    void aFailedFsyncMayMarkUnwrittenPagesClean() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_MARKED_CLEAN);
@@ -108,7 +108,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedForceMayHaveWrittenAll() {
+    void aFailedFsyncMayHaveWrittenEverything() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_WRITTEN);
@@ -117,7 +117,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aDiskThatHasFailedAForceIsNotBelievedAgainByThatProcess() {
+    void aFailedFsyncMarksTheDiskBrokenForThatProcess() {
         assertTrue(disk.lock());
         LogDevice.File file = durable(SEGMENT);
         assertNull(disk.broken());
@@ -131,7 +131,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedForceOfADirectoryLeavesItsNamesWaiting() {
+    void aFailedDirectoryFsyncLeavesItsEntriesPending() {
         disk.create(SEGMENT, SIZE).force();
         disk.faults().failNextDirectoryForce();
         assertThrows(UncheckedIOException.class, () -> disk.forceDirectory("log"));
@@ -162,7 +162,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFullDiskTakesNoNewFilesOrOnlyTheirBeginning() {
+    void aFullDiskRefusesOrTruncatesNewFiles() {
         LogDevice.File file = durable(SEGMENT);
         disk.full(true);
         TreeSet<Boolean> left = new TreeSet<>();
@@ -196,7 +196,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aPowerLossCutsAGrowingFileBehindWhatWasForced() {
+    void aPowerLossTruncatesAGrowingFileAfterItsSyncedPart() {
         TreeSet<Long> sizes = new TreeSet<>();
         TreeSet<Integer> found = new TreeSet<>();
         for (int round = 0; round < 200; round++) {
@@ -252,7 +252,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aBitFlipsOnThePlatterAndInTheCacheButNotUnderAWriteThatWaits() {
+    void aBitFlipAffectsDiskAndCacheButNotPendingWrites() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 0));
         file.force();
@@ -294,7 +294,7 @@ class SimDiskTest {
     }
 
     @Test
-    void onlyWritesThatALaterForceProvesAreDrawnForDamage() {
+    void onlyWritesFollowedByALaterFsyncAreChosenForDamage() {
         LogDevice.File file = durable(SEGMENT);
         SplittableRandom random = new SplittableRandom(3);
         assertTrue(disk.damage().proven(random).isEmpty());
@@ -312,7 +312,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aWriteInWhosePlaceTheLastBatchStandsIsNotDrawnForDamage() {
+    void aWriteOverwrittenByTheLastBatchIsNotChosenForDamage() {
         LogDevice.File file = durable(SEGMENT);
         file.write(4096, bytes(1024, 1));
         file.force();
@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void aFooterThatIsTakenAwayProvesNoBatch() {
+    void removingAFooterDoesNotProveABatchDurable() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);

@@ -14,7 +14,7 @@ class SimNetworkTest {
     private static final byte[] FRAME = new byte[1_000];
 
     /** Writes down what arrives. */
-    private final class Ear implements SimNetwork.Station {
+    private final class Receiver implements SimNetwork.Station {
         private final List<Long> frames = new ArrayList<>();
         private final List<Boolean> connections = new ArrayList<>();
 
@@ -47,11 +47,11 @@ class SimNetworkTest {
     private final SimScheduler scheduler = new SimScheduler(new SplittableRandom(1));
     private final SimNetwork network =
             new SimNetwork(2, scheduler, new SplittableRandom(2), new Counts(), new Trace(2));
-    private final Ear ear = new Ear();
+    private final Receiver ear = new Receiver();
 
     @BeforeEach
     void connect() {
-        network.join(new Ear());
+        network.join(new Receiver());
         network.join(ear);
         network.started(0);
         network.started(1);
@@ -70,7 +70,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aNarrowLinkCarriesAsManyBytesAsItIsWide() {
+    void aThrottledLinkKeepsToItsRate() {
         network.narrow(0, 1, 1);
         send(100);
         pass(50_500_000);
@@ -78,7 +78,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void nothingWaitsAnyMoreWhenANarrowLinkGetsWide() {
+    void removingAThrottleClearsTheBacklog() {
         network.narrow(0, 1, 1);
         send(100_000);
         pass(1_000);
@@ -88,7 +88,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void nothingWaitsAnyMoreWhenTheNetworkHeals() {
+    void healingTheNetworkClearsTheBacklog() {
         network.narrow(0, 1, 1);
         send(100_000);
         pass(1_000);

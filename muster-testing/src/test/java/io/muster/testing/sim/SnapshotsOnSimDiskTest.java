@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The production files of snapshots on the simulated disk, whose machine stops at every place that it knows. */
+/** Tests the production snapshot files with a crash at every failpoint. */
 class SnapshotsOnSimDiskTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final int CHUNK = 600;
@@ -88,7 +88,7 @@ class SnapshotsOnSimDiskTest {
         write(left.orElseGet(() -> store.receive(1, mark, content())));
     }
 
-    /** Stops at every pass of every place, once with each loss, and looks at what is there afterwards. */
+    /** Crashes at every pass of every failpoint, with each kind of loss, and checks what survives. */
     private void stopEverywhere(List<Failpoint> places, Runnable work) {
         for (Failpoint each : places) {
             int stops = 0;
@@ -130,24 +130,24 @@ class SnapshotsOnSimDiskTest {
 
     @Test
     @Tag("MU52")
-    void anOldSnapshotStaysWhereverTheTakingOfTheNextOneStops() {
+    void theOldSnapshotSurvivesACrashAtAnyStepOfTheNextOne() {
         stopEverywhere(TAKEN, () -> take(NEW));
     }
 
     @Test
-    void anOldSnapshotStaysWhereverAnInstallationStops() {
+    void theOldSnapshotSurvivesACrashAtAnyStepOfAnInstallation() {
         stopEverywhere(INSTALLED, () -> install(NEW));
     }
 
     /** A power loss may keep the rename of a file and forget that its name stood for another one before. */
     @Test
-    void aSnapshotThatWasGivenUpIsNeverTakenForTheNextOneOfItsName() {
+    void anAbandonedSnapshotIsNotMistakenForALaterOneOfTheSameName() {
         for (int round = 0; round < 100; round++) {
             disk.wipe();
             take(OLD);
             SnapshotStore store = SnapshotStore.open(disk, CLUSTER, CHUNK);
             SnapshotWriter givenUp = store.write(1, NEW);
-            write(store.write(2, OLD)); // forces the directory, with the name of the first
+            write(store.write(2, OLD)); // fsyncs the directory entry of the first file
             givenUp.abort();
             SnapshotWriter again = store.write(1, NEW);
             place = Failpoint.FORCE_SNAPSHOT_DIRECTORY;

@@ -23,7 +23,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** The contract notices logs that are wrong in one thing, each by the test that is meant for it. */
 final class BrokenLogsTest {
-    /** What was forced reaches the disk only at a clean stop. */
+    /** Writes fsynced data to disk only at a clean stop. */
     static final class Lazy extends LogStoreContract {
         @Override
         protected LogStore open(Path directory, LogOwner owner) {
@@ -53,7 +53,7 @@ final class BrokenLogsTest {
         }
     }
 
-    /** Opens whatever lies there. */
+    /** Does not check the owner. */
     static final class Careless extends LogStoreContract {
         @Override
         protected LogStore open(Path directory, LogOwner owner) {
@@ -164,19 +164,19 @@ final class BrokenLogsTest {
             return new Relay(good) {
                 @Override
                 public void forget(int group) {
-                    // keeps it
+                    // Deliberately does nothing.
                 }
             };
         }
     }
 
     @Test
-    void eachIsNoticedByTheTestThatIsMeantForIt() {
+    void eachDefectFailsItsContractTest() {
         Map<Class<? extends LogStoreContract>, String> flaws = new LinkedHashMap<>();
-        flaws.put(Lazy.class, "whatWasForcedIsThereAfterACrash");
+        flaws.put(Lazy.class, "syncedWritesSurviveACrash");
         flaws.put(Careless.class, "refusesAnotherOwner");
         flaws.put(ForgetsVotes.class, "keepsTheNewestHardState");
-        flaws.put(NeverCompacts.class, "aLogBeginsBehindItsBase");
+        flaws.put(NeverCompacts.class, "aCompactedLogStartsAfterItsBase");
         flaws.put(StopsShort.class, "readsBackWhatWasWritten");
         flaws.put(ReadsTooMuch.class, "readsAtLeastOneEntryAndNoMoreThanFit");
         flaws.put(TakesEverything.class, "refusesASecondVoteInATerm");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The contract notices stores that are wrong in one thing, each by the test that is meant for it. */
 final class BrokenSnapshotsTest {
-    /** Hands everything on to a good store; what a subclass does instead is its flaw. */
+    /** Delegates to a correct store. Subclasses add a defect. */
     private static class Passing implements SnapshotStore {
         private final SnapshotStore good;
 
@@ -83,7 +83,7 @@ final class BrokenSnapshotsTest {
         }
     }
 
-    /** Says that it keeps what it forgets. */
+    /** Claims to be persistent but is not. */
     static final class Forgetful extends SnapshotStoreContract {
         @Override
         protected SnapshotStore open(Path directory, LogOwner owner) {
@@ -91,7 +91,7 @@ final class BrokenSnapshotsTest {
         }
     }
 
-    /** Opens whatever lies there. */
+    /** Does not check the owner. */
     static final class Careless extends SnapshotStoreContract {
         @Override
         protected SnapshotStore open(Path directory, LogOwner owner) {
@@ -153,21 +153,21 @@ final class BrokenSnapshotsTest {
             return new Passing(directory, owner) {
                 @Override
                 public void forget(int group) {
-                    // keeps it
+                    // Deliberately does nothing.
                 }
             };
         }
     }
 
     @Test
-    void eachIsNoticedByTheTestThatIsMeantForIt() {
+    void eachDefectFailsItsContractTest() {
         Map<Class<? extends SnapshotStoreContract>, String> flaws = new LinkedHashMap<>();
-        flaws.put(Forgetful.class, "aCrashLeavesWhatWasCommittedAndNothingOfWhatWasNot");
+        flaws.put(Forgetful.class, "onlyCommittedSnapshotsSurviveACrash");
         flaws.put(Careless.class, "refusesAnotherCluster");
-        flaws.put(BelievesEverything.class, "whatDidNotArriveAsItWasSentIsRefused");
-        flaws.put(BeginsAnew.class, "aDownloadGoesOnWhereItWasBrokenOff");
-        flaws.put(HidesDamage.class, "damageIsFoundAndStaysKnown");
-        flaws.put(OldestFirst.class, "whatIsBeingReadStaysUntilItsLastReaderIsDone");
+        flaws.put(BelievesEverything.class, "aCorruptedDownloadIsRefused");
+        flaws.put(BeginsAnew.class, "anInterruptedDownloadResumes");
+        flaws.put(HidesDamage.class, "damageIsDetectedAndRemembered");
+        flaws.put(OldestFirst.class, "aSnapshotIsKeptUntilItsLastReaderCloses");
         flaws.put(NeverForgets.class, "aForgottenGroupIsGoneAndLeavesTheOthersAlone");
         List<String> missed = new ArrayList<>();
         flaws.forEach((store, test) -> {

@@ -8,7 +8,7 @@ import io.muster.raft.Write;
 import java.util.List;
 import java.util.SortedSet;
 
-/** Hands everything on to a good log; what a subclass does besides is its flaw. */
+/** Delegates to a correct log. Subclasses add a defect. */
 class Relay implements LogStore {
     private final LogStore good;
 

@@ -24,7 +24,7 @@ final class SegmentedLogTest extends LogStoreContract {
         return SMALL.payloadBytesMax();
     }
 
-    /** The log that Muster brings, in small segments. */
+    /** Opens the built-in log with small segments. */
     static SegmentedLog segments(Path directory, LogOwner owner) {
         InstantSource clock = () -> Instant.EPOCH;
         SplittableRandom random = new SplittableRandom(directory.hashCode());

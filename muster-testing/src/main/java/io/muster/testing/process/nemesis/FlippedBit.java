@@ -15,7 +15,7 @@ import java.nio.file.Path;
  * @param part position of the bit, from 0 for the first byte of the log to 1 for the last
  */
 public record FlippedBit(double part) implements Nemesis {
-    /** Of the way: batches before this are proven durable by those that follow. */
+    /** Fraction of the log before which later batches prove every batch durable. */
     private static final double PROVEN = 0.5;
 
     @Override
@@ -47,7 +47,7 @@ public record FlippedBit(double part) implements Nemesis {
                             && victim.firstLine(" at offset ").isPresent(),
                     "node " + victim.id() + " did not report the damage at " + where);
             Scene.demand(segment.isIn(aside.resolve("log")), "node " + victim.id() + " modified the damaged " + name);
-            // as an operator does; with it the node would not repair itself another time
+            // Delete the damaged files as an operator would. Otherwise the node would not repair itself again.
             Wipe.delete(aside);
         } else {
             Scene.demand(part > PROVEN, "node " + victim.id() + " continued despite damage at " + where);

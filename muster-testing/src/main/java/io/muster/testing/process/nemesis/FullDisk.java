@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public record FullDisk(List<SmallDisk> disks) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final int PIECE = 64 << 10;
+    private static final int CHUNK = 64 << 10;
 
     /** Copies the list. */
     public FullDisk {
@@ -52,7 +52,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         Duration gap;
         try {
             Duration unused = scene.progress().takeGap();
-            // its log still has a segment or two
+            // Its log still has one or two preallocated segments.
             Await.until("node " + victim.id() + " has transferred leadership", PATIENCE, () -> victim.firstLine(
                             "LeadershipTransferred[", before)
                     .isPresent());
@@ -62,7 +62,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
             String ready = victim.http().get("/health/ready").body();
             Scene.demand(
                     ready.contains("MUSTER-0201"), "node " + victim.id() + " does not report a full disk: " + ready);
-            // it has handed over with some room left, and follows until that is gone
+            // It transferred leadership with some space left, and replicates until that is used up.
             Await.until("the log of node " + victim.id() + " stops growing", PATIENCE, () -> {
                 long held = last(victim);
                 scene.progress().await(Target.WRITES);
@@ -91,18 +91,18 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
     private static void fill(Path ballast) {
         boolean full = false;
         try (OutputStream out = Files.newOutputStream(ballast)) {
-            byte[] piece = new byte[PIECE];
+            byte[] chunk = new byte[CHUNK];
             while (!full) {
-                full = !write(out, piece);
+                full = !write(out, chunk);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot fill " + ballast, e);
         }
     }
 
-    private static boolean write(OutputStream out, byte[] piece) {
+    private static boolean write(OutputStream out, byte[] chunk) {
         try {
-            out.write(piece);
+            out.write(chunk);
             return true;
         } catch (IOException noSpaceLeft) {
             return false;

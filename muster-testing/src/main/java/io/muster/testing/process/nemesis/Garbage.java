@@ -32,7 +32,7 @@ import java.util.List;
  */
 public record Garbage(int silent) implements Nemesis {
     private static final int PATIENCE_MILLIS = 30_000;
-    /** Few enough to leave the nodes, which share the address of the kit, room for their own handshakes. */
+    /** Connections per source address, few enough not to block the nodes' own handshakes. */
     private static final int PER_ADDRESS = 10;
 
     private static final int ADDRESSES = 200;
@@ -102,7 +102,7 @@ public record Garbage(int silent) implements Nemesis {
         return all;
     }
 
-    /** A handshake as it should be, from a cluster that is not this one. */
+    /** Returns a valid handshake of a different cluster. */
     private static byte[] hello() {
         Hello hello = new Hello(
                 WireVersion.MIN,
@@ -137,7 +137,7 @@ public record Garbage(int silent) implements Nemesis {
         Socket socket = new Socket();
         try {
             if (System.getProperty("os.name").startsWith("Linux")) {
-                // all of 127/8 is ours: strangers come from many addresses
+                // All of 127/8 is loopback, so connections can come from many addresses.
                 byte[] address = {127, 0, 1, (byte) (1 + number / PER_ADDRESS % ADDRESSES)};
                 socket.bind(new InetSocketAddress(InetAddress.getByAddress(address), 0));
             }
@@ -150,7 +150,7 @@ public record Garbage(int silent) implements Nemesis {
         try {
             socket.getOutputStream().write(bytes);
         } catch (IOException closedAlready) {
-            // the end of it is awaited below
+            // awaitClosed() checks the connection later.
         }
         return socket;
     }
@@ -160,12 +160,12 @@ public record Garbage(int silent) implements Nemesis {
         try {
             socket.setSoTimeout(PATIENCE_MILLIS);
             while (socket.getInputStream().read(goodbye) >= 0) {
-                // a node may say why
+                // Discard any refusal message.
             }
         } catch (SocketTimeoutException e) {
             throw new AssertionError("node " + node.id() + " did not close an invalid connection", e);
         } catch (IOException reset) {
-            // closed, the hard way
+            // A reset also counts as closed.
         }
     }
 

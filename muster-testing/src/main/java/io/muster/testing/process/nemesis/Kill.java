@@ -21,7 +21,7 @@ public record Kill(Target target) implements Nemesis {
         NodeProcess victim = target.pick(scene);
         boolean led = victim == scene.cluster().leader();
         kill(victim);
-        Target.awaitOthersGoOn(scene, victim, led);
+        Target.awaitProgressWithout(scene, victim, led);
         victim.start();
         scene.cluster().awaitReady(victim);
         return new Strike.Happened(victim.id() + " ended by SIGKILL" + (led ? " as leader" : ""));

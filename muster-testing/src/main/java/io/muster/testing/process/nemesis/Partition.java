@@ -57,7 +57,7 @@ public record Partition(Form form) implements Nemesis {
         cut.forEach(scene.random().nextBoolean() ? Link::hold : Link::vanish);
         try {
             Await.until("the cut links " + cut + " have blocked traffic", PATIENCE, () -> caught(cut, before));
-            Target.awaitOthersGoOn(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
+            Target.awaitProgressWithout(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
             if (form == Form.ISOLATE_LEADER || form == Form.ISOLATE_FOLLOWER) {
                 Await.until(alone.id() + " reports that it is not ready", PATIENCE, () -> !alone.ready());
             }
@@ -103,7 +103,7 @@ public record Partition(Form form) implements Nemesis {
         return cluster.links().between(left, right);
     }
 
-    /** One of both directions of every pair has kept something back; nobody answers what never came. */
+    /** Returns whether each pair had traffic blocked in at least one direction. A blocked request causes no reply. */
     private static boolean caught(List<Link> cut, List<Link.Counts> before) {
         for (int i = 0; i < cut.size(); i++) {
             boolean caught = false;

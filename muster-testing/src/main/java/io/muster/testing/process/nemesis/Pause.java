@@ -23,7 +23,7 @@ public record Pause(Target target) implements Nemesis {
         boolean led = victim == scene.cluster().leader();
         victim.pause();
         try {
-            Target.awaitOthersGoOn(scene, victim, led);
+            Target.awaitProgressWithout(scene, victim, led);
             Scene.demand(victim.paused(), "node " + victim.id() + " did not stay stopped");
         } finally {
             victim.resume();

@@ -28,7 +28,7 @@ public record RollingRestart() implements Nemesis {
         List<String> steps = new ArrayList<>();
         boolean led = false;
         long unknown = scene.progress().count(Verdict.UNKNOWN);
-        // the one that leads comes first, so that there is one whatever happens meanwhile
+        // Restart the leader first, so that at least one stopped node is a leader.
         List<NodeProcess> order = new ArrayList<>(List.of(scene.cluster().leader()));
         order.addAll(scene.cluster().others(order.getFirst()));
         for (NodeProcess node : order) {

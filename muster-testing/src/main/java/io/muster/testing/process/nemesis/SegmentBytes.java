@@ -51,7 +51,7 @@ final class SegmentBytes {
         return file;
     }
 
-    /** A byte that says something, at a part of the way from the first to the last one of the log. */
+    /** Returns the offset of a non-zero byte near the given fraction of the log. */
     int used(double part) {
         int end = end();
         int at = HEADER_BYTES + (int) ((end - 1 - HEADER_BYTES) * part);

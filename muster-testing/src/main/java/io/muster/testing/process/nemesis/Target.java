@@ -29,8 +29,8 @@ public enum Target {
         return nodes.get(scene.random().nextInt(nodes.size()));
     }
 
-    /** The cluster goes on without the victim; without a leader it has elected another one. */
-    static void awaitOthersGoOn(Scene scene, NodeProcess victim, boolean led) {
+    /** Waits until the other nodes make progress, under a new leader if the victim was the leader. */
+    static void awaitProgressWithout(Scene scene, NodeProcess victim, boolean led) {
         if (led) {
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
             Scene.demand(next != victim, "the others still follow " + victim.id());

@@ -50,7 +50,7 @@ public record Wipe(String node) implements Nemesis {
                 node + " restarted without its " + files + " files and voted again " + millis + " ms after its start");
     }
 
-    /** Told since then: it may not be the first time that this node is wiped. */
+    /** Waits for a role change in new output only, since the node may have been wiped before. */
     private void awaitRole(Map<NodeProcess, Long> since, String role) {
         String told = "node=" + node + ", role=" + role + "]";
         Await.until("a node logs: " + told, PATIENCE, () -> since.entrySet().stream()

@@ -24,7 +24,7 @@ final class Disk {
             return base;
         }
 
-        /** What is behind the base. */
+        /** Returns the entries after the base. */
         List<Entry> entries() {
             return entries;
         }
@@ -33,7 +33,7 @@ final class Disk {
             return state;
         }
 
-        /** What a replica finds here, but with this term and vote. */
+        /** Returns the recovered state of this log with the given term and vote. */
         Restored restored(HardState found) {
             TermRuns terms = new TermRuns();
             terms.startAt(base);

@@ -107,7 +107,7 @@ final class Words {
         }
     }
 
-    /** Complains about what nobody has asked for. */
+    /** Fails if any argument was not consumed. */
     void end() {
         if (more()) {
             throw new Mistake(verb + " has an unexpected argument '" + plain.get(taken) + "'");

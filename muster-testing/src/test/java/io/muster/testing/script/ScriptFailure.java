@@ -6,13 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Names the place.
-     *
-     * @param place file and line
-     * @param what what is wrong there
-     * @param cause what was thrown, if anything
-     */
+    /** Creates a failure at {@code place}, a file name and line. */
     ScriptFailure(String place, String what, @Nullable Throwable cause) {
         super(place + ": " + what, cause);
     }

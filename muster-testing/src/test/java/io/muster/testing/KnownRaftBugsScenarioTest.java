@@ -31,8 +31,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Bugs of other systems that need whole nodes, which a script does not have. */
-class BugsOfOthersScenarioTest {
+/** Regression tests for bugs of other Raft implementations that need whole nodes instead of a script. */
+class KnownRaftBugsScenarioTest {
     private final SimCluster cluster = SimCluster.start(7, SimOptions.THREE_NODES.withSnapshots(10));
     private final Caller caller = cluster.caller();
     private final SimNode leader = cluster.leader();
@@ -57,7 +57,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b6ANodeThatHasLostWhatItAcknowledgedElectsNobodyWhoLacksIt() {
+    void aNodeThatLostAcknowledgedEntriesElectsNoCandidateWithoutThem() {
         write(leader);
         follower.crash(SimDisk.Loss.NONE);
         SimData.Backup shorter = follower.data().backup();
@@ -77,7 +77,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b7CallersOfAnOldLeaderSeeNothingStale() {
+    void callersOfAnOldLeaderSeeNothingStale() {
         write(leader);
         cluster.isolate(leader);
         leader.pause(60_000_000);
@@ -96,7 +96,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b17ASuccessorIsElectedThoughAllStillHearTheLeader() {
+    void aTransferTargetIsElectedWhileTheLeaderIsAlive() {
         write(leader);
         long term = cluster.term();
         leader.call(running -> {
@@ -108,7 +108,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b31AFollowerReadsOnlyWhenItHasApplied() {
+    void aFollowerReadWaitsUntilItsIndexIsApplied() {
         follower.slowness().apply(2_000_000);
         long value = write(leader);
         assertEquals(0, cluster.valueAt(follower, 0), "it is behind");
@@ -116,7 +116,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b48AForwardedWriteIsAppendedOnce() {
+    void aForwardedWriteIsAppendedOnce() {
         write(follower); // opens its session
         cluster.run(3_000);
         long last = leader.status().last();
@@ -126,7 +126,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b67AndB68AnyPartOfAnUnforcedBatchMayBeLost() {
+    void anyPartOfAnUnsyncedBatchMayBeLost() {
         for (int round = 0; round < 10; round++) {
             losePowerAt(Failpoint.FORCE_BATCH);
         }
@@ -134,7 +134,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b64AndB69NothingIsAppliedTwiceOrSkippedWhereverACompactionEnds() {
+    void aCrashDuringCompactionNeitherRepeatsNorSkipsEntries() {
         List.of(
                         Failpoint.FORCE_SNAPSHOT,
                         Failpoint.FORCE_SNAPSHOT_DIRECTORY,
@@ -144,7 +144,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b65ANodeWithAGapBeforeItsLogDoesNotStartAndSaysWhy() {
+    void aNodeWithAGapBeforeItsLogDoesNotStartAndSaysWhy() {
         for (int i = 0; i < 50; i++) {
             write(leader);
         }
@@ -166,7 +166,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b70NothingOldComesBackWhereverTheMakingOrReuseOfASegmentEnds() {
+    void aCrashDuringSegmentCreationOrReuseRevivesNoOldEntries() {
         List.of(
                         Failpoint.WRITE_HEADER,
                         Failpoint.RENAME_SEGMENT,
@@ -177,7 +177,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b76ACommandThatFailsOnOneReplicaIsNotSkippedThere() {
+    void aCommandThatFailsOnOneReplicaIsNotSkippedThere() {
         long before = write(leader);
         cluster.converge();
         long applied = follower.status().applied();
@@ -195,7 +195,7 @@ class BugsOfOthersScenarioTest {
         assertEquals(value, read(follower));
     }
 
-    /** Notices when anybody makes an object of its bytes. */
+    /** Counts how often it is instantiated, to detect deserialization. */
     private record Gadget() implements Serializable {
         static final AtomicInteger MADE = new AtomicInteger();
 
@@ -205,7 +205,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b77ASerialisedObjectIsRefusedUnreadEvenFromAMember() throws IOException {
+    void aSerialisedObjectIsRefusedUnreadEvenFromAMember() throws IOException {
         ByteArrayOutputStream gadget = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(gadget)) {
             out.writeObject(new Gadget());
@@ -251,7 +251,7 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    void b78ALeaderStepsDownWhileItsLogThreadHangs() {
+    void aLeaderStepsDownWhileItsLogThreadHangs() {
         write(leader);
         leader.stallDisk(Long.MAX_VALUE / 2);
         caller.write(leader, 1);

@@ -196,7 +196,7 @@ final class ScriptNode implements NodeView {
         step(new Input.Tick(++ticks));
     }
 
-    /** Lets time pass until this node asks whether it could win. */
+    /** Advances time until this node starts a pre-vote. */
     void campaign() {
         if (status.role() == Role.LEADER) {
             throw new Mistake(name() + " is the leader and cannot campaign");
@@ -231,7 +231,7 @@ final class ScriptNode implements NodeView {
         }
         status = now.status();
         if (now.halted() == null) {
-            // what a halting step had asked for is dropped, so its state is not that of its disk any more
+            // A halting step drops its effects, so the replica's state no longer matches its disk.
             world.checkers().stepped(this);
         }
         if (status.commit() > before.commit()) {

@@ -19,11 +19,7 @@ final class Wire {
     private final List<Message> underway = new ArrayList<>();
     private final Set<Link> cut = new TreeSet<>();
 
-    /**
-     * A message leaves.
-     *
-     * @return false if its link is cut: it is lost
-     */
+    /** Sends a message. Returns false if it is dropped because its link is cut. */
     boolean send(Message message) {
         boolean arrives = !cut.contains(new Link(message.from(), message.to()));
         if (arrives) {

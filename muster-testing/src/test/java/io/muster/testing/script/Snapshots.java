@@ -25,7 +25,7 @@ final class Snapshots {
         this.node = node;
     }
 
-    /** The one on the disk. */
+    /** Returns the stored snapshot, or null. */
     @Nullable
     SnapshotMark saved() {
         return saved;
@@ -63,7 +63,7 @@ final class Snapshots {
                 + Speech.id(fetch.mark().last()) + " from " + Speech.node(fetch.from()));
     }
 
-    /** What was offered last arrives, as its owner has it by now, and is durable. */
+    /** Fetches and stores the current snapshot of the node that made the last offer. */
     void fetch(boolean told) {
         Effect.FetchSnapshot offer = wanted;
         SnapshotMark found =

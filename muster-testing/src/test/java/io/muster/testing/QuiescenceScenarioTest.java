@@ -14,14 +14,14 @@ import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Groups that nobody calls say nothing, and are there as soon as somebody does. */
-class SilenceScenarioTest {
+/** Tests that idle groups send no messages and respond as soon as they are used. */
+class QuiescenceScenarioTest {
     private static final int ELECTION_MILLIS = 3_000;
     private static final SimOptions PRODUCT = SimOptions.THREE_NODES.withTiming(new ElectionTiming(30, 300, 150));
 
     private int messages;
 
-    /** Lets a cluster fall silent, and counts the messages of its groups from then on. */
+    /** Lets a cluster quiesce, and counts the messages of its groups from then on. */
     private SimCluster silent(long seed, SimOptions options) {
         SimCluster cluster = SimCluster.start(seed, options);
         cluster.leader();
@@ -45,11 +45,11 @@ class SilenceScenarioTest {
     }
 
     private static boolean allReady(SimCluster cluster) {
-        return cluster.world().nodes().stream().allMatch(SilenceScenarioTest::ready);
+        return cluster.world().nodes().stream().allMatch(QuiescenceScenarioTest::ready);
     }
 
     @Test
-    void anIdleClusterSaysNothingStaysReadyAndAnswersAtOnce() {
+    void anIdleClusterQuiescesStaysReadyAndAnswersAtOnce() {
         SimCluster cluster = silent(1, PRODUCT.withGroups(3));
         SimNode leader = cluster.leader();
         for (int i = 0; i < 10; i++) {
@@ -65,7 +65,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void aKilledLeaderOfASilentGroupIsReplacedAtOnce() {
+    void aKilledQuiescentLeaderIsReplacedAtOnce() {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
@@ -75,7 +75,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void aLeaderOfASilentGroupThatHangsIsReplacedWithinThreeTimeouts() {
+    void aHungQuiescentLeaderIsReplacedWithinThreeTimeouts() {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
@@ -84,14 +84,14 @@ class SilenceScenarioTest {
         }
     }
 
-    /** Its rest would have ended by itself meanwhile. */
+    /** The pause outlasts the quiescent period. */
     @Test
-    void aLeaderOfASilentGroupThatStoodStillForLongLeadsNoMoreWhenItWakes() {
+    void aQuiescentLeaderStepsDownWhenItResumesFromALongPause() {
         SimCluster cluster = silent(6, PRODUCT);
         SimNode old = cluster.leader();
         long until = cluster.world().scheduler().now() + 100_000_000;
         old.pause(100_000_000);
-        // at once: else it would find the words of its successor when it wakes
+        // Isolate it now, or it would receive its successor's messages when it resumes.
         cluster.isolate(old);
         cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
         cluster.run((int) (until - cluster.world().scheduler().now()) / 1_000 + 50);
@@ -100,7 +100,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void whoeverLosesItsQuorumInSilenceIsNotReadyWithinTwoTimeouts() {
+    void aQuiescentNodeWithoutAQuorumIsUnreadyWithinTwoTimeouts() {
         SimCluster cluster = silent(2, PRODUCT);
         SimNode leader = cluster.leader();
         cluster.isolate(leader);
@@ -117,7 +117,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void whoeverRestsUnderALeaderThatLeadsNoMoreHearsOfThat() {
+    void quiescentFollowersLearnThatTheLeaderSteppedDown() {
         SimCluster cluster = silent(3, PRODUCT);
         SimNode old = cluster.leader();
         SimNode next = cluster.otherThan(old);
@@ -125,7 +125,7 @@ class SilenceScenarioTest {
         cluster.world().network().cut(next.index(), rests.index());
         cluster.world().network().cut(rests.index(), next.index());
         cluster.run(4 * ELECTION_MILLIS);
-        // the two have heard that they lost each other, and the leader has made both listen again: it rests anew
+        // The disconnection has woken the group, which then quiesces again.
         listen(cluster);
         cluster.run(ELECTION_MILLIS);
         assertEquals(0, messages);
@@ -140,7 +140,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void aDiskThatHangsWhileNobodyCallsIsNoticedByTheFirstWrite() {
+    void aDiskThatHangsWhileIdleIsDetectedByTheFirstWrite() {
         SimCluster cluster = silent(4, PRODUCT);
         SimNode old = cluster.leader();
         old.stallDisk(Long.MAX_VALUE);
@@ -151,7 +151,7 @@ class SilenceScenarioTest {
     }
 
     @Test
-    void lostNewsDoNotKeepAFollowerWaiting() {
+    void aLostNotificationDoesNotKeepAFollowerWaiting() {
         SimCluster cluster = silent(5, PRODUCT);
         SimNode leader = cluster.leader();
         SimNode follower = cluster.otherThan(leader);

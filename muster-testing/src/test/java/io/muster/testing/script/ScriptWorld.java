@@ -27,7 +27,7 @@ final class ScriptWorld {
     private boolean appliesAtOnce = true;
     private boolean quiet;
 
-    /** Founds the cluster: all nodes are new and running. */
+    /** Bootstraps the cluster and starts all nodes. */
     void found(List<ReplicaConfig> configs, boolean fastDisk, boolean applyAtOnce) {
         if (!nodes.isEmpty()) {
             throw new Mistake("the cluster already exists");
@@ -82,14 +82,14 @@ final class ScriptWorld {
         return appliesAtOnce;
     }
 
-    /** Something to know. */
+    /** Prints a line unless in quiet mode. */
     void line(String text) {
         if (!quiet) {
             answer.add(text);
         }
     }
 
-    /** Something to know even where details do not matter. */
+    /** Prints a line even in quiet mode. */
     void highlight(String text) {
         answer.add(text);
     }
@@ -100,7 +100,7 @@ final class ScriptWorld {
         return taken;
     }
 
-    /** Does something and tells the highlights only. */
+    /** Runs an action in quiet mode. */
     void quietly(Runnable action) {
         boolean old = quiet;
         quiet = true;
@@ -115,7 +115,7 @@ final class ScriptWorld {
         halted.add(node);
     }
 
-    /** The script knows of a halt. */
+    /** Marks a node's halt as expected. */
     void expected(ScriptNode node) {
         halted.remove(node);
     }
@@ -193,7 +193,7 @@ final class ScriptWorld {
                     voter.step(new Input.PeerReachable(leader));
                 }
             }
-            // the first question may only teach it a later term
+            // The first pre-vote may only update the candidate's term.
             for (int i = 0; i < ROUNDS_MAX && winner.status().role() != Role.LEADER; i++) {
                 winner.campaign();
                 stabilize(voters);

@@ -59,7 +59,7 @@ final class Calls {
         node.step(new Input.ReadAsked(id, byLease));
     }
 
-    /** How messages name a read. */
+    /** Maps read ids to their names in the script. */
     LongFunction<String> readNames() {
         return id -> reads.get((int) id).name;
     }

@@ -3,8 +3,6 @@
  * {@link io.muster.testing.script.Script} reads, runs and rewrites such a file, and
  * {@link io.muster.testing.script.Verb} lists the commands.
  *
- * <p>This package is internal: it may change in any release.
- *
  * <p>The script controls everything: when a message arrives, when a write becomes durable and when time advances. The
  * safety invariants of {@code io.muster.testing.checker} are checked after every step of every command.
  */

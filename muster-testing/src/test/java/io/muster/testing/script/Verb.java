@@ -281,7 +281,7 @@ enum Verb {
                     && (wanted == null || Speech.kind(message).equals(wanted));
         }
 
-        /** The messages under way that the rest of the line names; it is a mistake if there are none. */
+        /** Returns the in-flight messages that match the rest of the line, and fails if there are none. */
         private List<Message> chosen(Words words) {
             boolean last = words.takeLast("last");
             boolean first = words.takeLast("first");
