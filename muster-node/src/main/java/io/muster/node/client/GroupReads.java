@@ -159,13 +159,13 @@ public final class GroupReads {
             if (!readLeases.known()) {
                 return false;
             }
-            long levelAt = readLeases.levelAt();
-            long left = levelAt + maxNanos - environment.nanoTime();
+            long caughtUpAt = readLeases.caughtUpAt();
+            long left = caughtUpAt + maxNanos - environment.nanoTime();
             if (left > 0 && left < maxNanos / 2) {
-                renew(ReadCall.Need.QUORUM, levelRenewed, levelAt);
+                renew(ReadCall.Need.QUORUM, levelRenewed, caughtUpAt);
             }
             ends = true;
-            until = levelAt + maxNanos;
+            until = caughtUpAt + maxNanos;
             return left > 0;
         }
 
@@ -215,7 +215,8 @@ public final class GroupReads {
             if (!late || (level != Consistency.SESSION && level != Consistency.BOUNDED)) {
                 return failure;
             }
-            Duration age = readLeases.known() ? Duration.ofNanos(environment.nanoTime() - readLeases.levelAt()) : null;
+            Duration age =
+                    readLeases.known() ? Duration.ofNanos(environment.nanoTime() - readLeases.caughtUpAt()) : null;
             return new StaleReadException(level + ": " + failure.getMessage(), age, Math.max(0, seen));
         }
     }

@@ -207,7 +207,7 @@ final class PendingReads {
 
     private void admit(Confirmed next) {
         if (next.asked != null) {
-            readLeases.levelWith(next.asked);
+            readLeases.caughtUpAsOf(next.asked);
             admitted.accept(next.index);
         }
         boolean batch = AnswerRunner.PROCESS.beginBatch();

@@ -20,7 +20,7 @@ public final class ReadLeases {
     public record Lease(long until, long renewAt, long index) {}
 
     private volatile @Nullable Lease lease;
-    private volatile long levelAt;
+    private volatile long caughtUpAt;
     private volatile boolean known;
 
     /** Sets the lease, or clears it with null. Only the event loop calls this. */
@@ -44,9 +44,9 @@ public final class ReadLeases {
     }
 
     /** Records that the state includes everything committed at a time. Only the event loop calls this. */
-    public void levelWith(long askedAt) {
-        if (!known || askedAt - levelAt > 0) {
-            levelAt = askedAt;
+    public void caughtUpAsOf(long askedAt) {
+        if (!known || askedAt - caughtUpAt > 0) {
+            caughtUpAt = askedAt;
             known = true;
         }
     }
@@ -65,8 +65,8 @@ public final class ReadLeases {
     }
 
     /** Everything that was committed at this time is in the state; means something only if {@link #known}. */
-    public long levelAt() {
-        return levelAt;
+    public long caughtUpAt() {
+        return caughtUpAt;
     }
 
     /** Returns whether a quorum round is open. A further read waits for its end, so it need not wake the loop. */

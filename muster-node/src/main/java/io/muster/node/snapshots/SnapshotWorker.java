@@ -150,7 +150,7 @@ public final class SnapshotWorker implements Duty {
                     SnapshotWriter writer = store.write(save.group, save.mark);
                     finish(save.group, save.mark, save.due, writer, save.state);
                 } catch (NoSpaceException e) {
-                    demandFull(e);
+                    rethrowUnlessDiskFull(e);
                     notTaken(save.group, save.mark, save.due, e);
                 }
             }
@@ -204,7 +204,7 @@ public final class SnapshotWorker implements Duty {
         try {
             rest.write(writer);
             due.size = writer.length();
-            outdo(group, mark);
+            cancelObsoleteFetch(group, mark);
             writer.commit();
             due.metrics.snapshotTaken(due.size);
             due.metrics.observer().snapshotTaken(group, mark.last().index(), due.size);
@@ -220,7 +220,7 @@ public final class SnapshotWorker implements Duty {
     }
 
     /** Ends a fetch that a local snapshot has made obsolete. The store discards the partial download. */
-    private void outdo(int group, SnapshotMark mark) {
+    private void cancelObsoleteFetch(int group, SnapshotMark mark) {
         SnapshotFetch going = fetch;
         if (going != null
                 && going.group() == group
@@ -240,7 +240,7 @@ public final class SnapshotWorker implements Duty {
         }
         UncheckedIOException refused = writer.refusal();
         if (refused != null) {
-            demandFull(refused);
+            rethrowUnlessDiskFull(refused);
         }
     }
 
@@ -298,7 +298,7 @@ public final class SnapshotWorker implements Duty {
             }
             return going != fetch || going.step(now, out);
         } catch (UncheckedIOException e) {
-            demandFull(e);
+            rethrowUnlessDiskFull(e);
             fail(going, String.valueOf(e.getMessage()));
             return true;
         } catch (SnapshotDamagedException e) {
@@ -312,12 +312,12 @@ public final class SnapshotWorker implements Duty {
      * Rethrows any I/O failure, including suppressed ones, except a full disk. This halts the node: after a failed
      * fsync a later one may falsely succeed, and the log would be compacted without a durable snapshot.
      */
-    public static void demandFull(Throwable why) {
+    public static void rethrowUnlessDiskFull(Throwable why) {
         if (why instanceof UncheckedIOException refused && !(refused instanceof NoSpaceException)) {
             throw refused;
         }
         for (Throwable second : why.getSuppressed()) {
-            demandFull(second);
+            rethrowUnlessDiskFull(second);
         }
     }
 
@@ -376,7 +376,7 @@ public final class SnapshotWorker implements Duty {
         try {
             going.close();
         } catch (UncheckedIOException e) {
-            demandFull(e);
+            rethrowUnlessDiskFull(e);
             LOG.log(Level.WARNING, "MUSTER-0202 an unfinished snapshot takes space until the next start", e);
         }
         end(going);

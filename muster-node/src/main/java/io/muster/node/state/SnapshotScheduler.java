@@ -301,7 +301,7 @@ public final class SnapshotScheduler {
         try {
             writer = store.write(group, mark);
         } catch (NoSpaceException e) {
-            SnapshotWorker.demandFull(e);
+            SnapshotWorker.rethrowUnlessDiskFull(e);
             SnapshotWorker.notTaken(group, mark, due.progress, e);
             return null;
         }

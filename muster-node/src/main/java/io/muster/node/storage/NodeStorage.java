@@ -301,7 +301,7 @@ public record NodeStorage(
         boolean bootstrapped = !found.joins() && !found.met().isEmpty();
         if (empty && (bootstrapped || !first.snapshots().groups().isEmpty())) {
             // The node's acknowledgements and votes were lost with the log.
-            demandOthers(first.snapshots(), id, found);
+            requireOtherVoters(first.snapshots(), id, found);
             return found.afterDataLoss();
         }
         NodeMetadata metadata = found;
@@ -365,7 +365,7 @@ public record NodeStorage(
     }
 
     /** Refuses to start a single voter that has lost its log, because no peer has the entries after its snapshot. */
-    private static void demandOthers(SnapshotStore snapshots, String id, NodeMetadata metadata) {
+    private static void requireOtherVoters(SnapshotStore snapshots, String id, NodeMetadata metadata) {
         long self = NodeKey.of(id);
         for (int group : snapshots.groups()) {
             for (SnapshotMark mark : snapshots.marks(group)) {

@@ -113,7 +113,7 @@ class DnsBootstrapTest extends WithCluster {
 
     /** Otherwise each node would pick the peers that answered first, and two clusters could form. */
     @Test
-    void moreNodesThanExpectedFoundNone() {
+    void moreNodesThanExpectedDoNotBootstrap() {
         cluster = Cluster.of(directory, 4)
                 .byName(this::resolve)
                 .with("muster.bootstrap.expect", "3")

@@ -84,7 +84,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void anIdThatWasDrawnForACallIsNoFirstUseWhenItComesBack() {
+    void idAllocatedForACallCannotBeClaimedAgain() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSessions.Drawn drawn = sessions.drawForUse();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");

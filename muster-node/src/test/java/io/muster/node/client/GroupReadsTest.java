@@ -110,7 +110,7 @@ class GroupReadsTest {
 
     @Test
     @Tag("RD4")
-    void anAnswerThatIsThereAfterTheLeaseHasEndedDoesNotCount() {
+    void readIsRepeatedIfTheLeaseExpiresDuringTheQuery() {
         lease(200, 0);
         List<Long> times = new ArrayList<>();
         reads.read(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
@@ -124,7 +124,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void whatTheLeaderHasToldOthersMustBeApplied() {
+    void leaseReadWaitsForTheAnnouncedCommitIndex() {
         apply(3);
         lease(200, 5);
         before.add(() -> apply(5));
@@ -150,7 +150,7 @@ class GroupReadsTest {
     @Tag("RD6")
     void sessionReadNeedsOneQuorumConfirmationAfterStartup() {
         apply(7);
-        before.add(() -> readLeases.levelWith(groupContext.now));
+        before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied));
         assertEquals(List.of(ReadCall.Need.QUORUM), asked);
         reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied);
@@ -159,7 +159,7 @@ class GroupReadsTest {
 
     @Test
     void sessionReadWaitsOnlyForTheIndexOfItsToken() {
-        readLeases.levelWith(0);
+        readLeases.caughtUpAsOf(0);
         apply(7);
         before.add(() -> apply(9));
         assertEquals(9L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 9, groupContext.state::applied));
@@ -179,7 +179,7 @@ class GroupReadsTest {
     @Test
     void boundedReadAsksTheQuorumOnlyIfTheLastConfirmationIsTooOld() {
         ReadOptions options = ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT);
-        before.add(() -> readLeases.levelWith(groupContext.now));
+        before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         read(options);
         groupContext.now = 49 * MILLI;
         read(options);
@@ -189,19 +189,19 @@ class GroupReadsTest {
         read(options);
         assertFalse(requests.isEmpty(), "whoever reads next need not wait");
         groupContext.now = 100 * MILLI;
-        before.add(() -> readLeases.levelWith(groupContext.now));
+        before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         read(options);
         assertEquals(3, asked.size());
     }
 
     @Test
     void failedBoundedReadReportsTheAgeOfTheState() {
-        readLeases.levelWith(0);
+        readLeases.caughtUpAsOf(0);
         groupContext.now = 300 * MILLI;
         for (int i = 0; i < 3; i++) {
             // each answer takes longer than the bound
             before.add(() -> {
-                readLeases.levelWith(groupContext.now);
+                readLeases.caughtUpAsOf(groupContext.now);
                 groupContext.now += 400 * MILLI;
             });
         }

@@ -53,7 +53,7 @@ class EventHubTest {
     }
 
     @Test
-    void newsOfThousandsOfGroupsAreNotAllLogged() {
+    void eventLoggingIsRateLimited() {
         try (LogLines lines = new LogLines()) {
             EventHub fresh = new EventHub(new FrozenClock());
             for (int group = 0; group < 10_000; group++) {

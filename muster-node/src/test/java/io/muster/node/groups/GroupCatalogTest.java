@@ -107,7 +107,7 @@ class GroupCatalogTest {
 
     /** Guards against: a delayed create command makes the group appear after its deletion. */
     @Test
-    void whoeverDeletesWhatIsNotThereYetPreventsIt() {
+    void deletingAnUnknownGroupInvalidatesAPendingCreate() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         assertEquals(0, order(new Delete(NAME, 0)).id());
         assertEquals(Verdict.CHANGED, order(creation).verdict());
@@ -131,7 +131,7 @@ class GroupCatalogTest {
 
     /** One of two voters is permanently lost, and cannot form a quorum alone. */
     @Test
-    void whoeverNoMajorityCanDoWithoutEndsTheGroupByLeaving() {
+    void groupEndsWhenTheRemainingVotersCannotFormAQuorum() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 3, 1, 3);
@@ -151,7 +151,7 @@ class GroupCatalogTest {
 
     /** Node 1 led until 2 was elected, and had begun a change that nobody else knows. */
     @Test
-    void aConfigurationThatALaterLeaderHasNotTakenOverDoesNotCount() {
+    void uncommittedConfigurationOfAnOlderTermIsIgnored() {
         int id = create("a").id();
         members = Membership.ofVoters(2, 3, 5, 6, 7);
         order(new Delete(NAME, id));

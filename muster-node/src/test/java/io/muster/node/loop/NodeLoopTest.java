@@ -128,7 +128,7 @@ class NodeLoopTest {
 
     /** An entry for a group that the log has forgotten would stop the whole node. */
     @Test
-    void aMotionThatComesAfterTheEndOfItsGroupIsRefused() {
+    void adminRequestForADeletedGroupIsRefused() {
         GroupContext group = groupContext.groupContext(1);
         GroupDriver driver = new GroupDriver(group, loop);
         group.lifetime().end();
@@ -139,7 +139,7 @@ class NodeLoopTest {
 
     @Test
     @Tag("RD4")
-    void aMessageIsNeverTakenForOlderThanItIs() {
+    void clockAdvancesBeforeAReceivedMessageIsHandled() {
         loop.add(new GroupDriver(groupContext.groupContext(1, 2, 3), loop));
         turn();
         // The thread pauses for ten seconds between reading the clock and the socket. A voter that dated the heartbeat

@@ -220,7 +220,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD6")
-    void theStateIsLevelWithTheQuorumFromTheTimeOfTheQuestionOn() {
+    void stalenessIsMeasuredFromTheTimeOfTheRequest() {
         assertFalse(readLeases.known());
         arrive();
         gate.turn(1_000);
@@ -228,7 +228,7 @@ class PendingReadsTest {
         assertFalse(readLeases.known(), "not before index 7 is applied");
         gate.applied(7);
         assertTrue(readLeases.known());
-        assertEquals(1_000, readLeases.levelAt());
+        assertEquals(1_000, readLeases.caughtUpAt());
     }
 
     @Test

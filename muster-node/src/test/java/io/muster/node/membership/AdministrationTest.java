@@ -109,7 +109,7 @@ class AdministrationTest extends WithCluster {
 
     /** The node's configuration already shows the result, but may be stale. */
     @Test
-    void aNodeThatIsCutOffCallsNothingDone() {
+    void isolatedNodeDoesNotReportAChangeAsComplete() {
         follower.gate().cut = true;
         String id = cluster.others(leader).get(1).id();
         Administration own = of(follower);

@@ -40,7 +40,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void whomAnotherGroupHasTakenInAgainIsTakenInWithoutAsking() {
+    void memberReadmittedByAnotherGroupIsReadmittedWithoutARequest() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         Membership.Member next = after(Standing.VOTER, MemberInfo.of("n2").withData(5));
@@ -49,7 +49,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void whatWasHeardBeforeTheLogNamedOtherDataMayBeOfAFormerLife() {
+    void readmissionIgnoresContactFromBeforeTheConfigurationChanged() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         MemberInfo other = MemberInfo.of("n2").withData(7);
@@ -61,7 +61,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void aLearnerGetsItsVoteOnlyWhenItKnowsThatItMayUseIt() {
+    void learnerIsPromotedOnlyAfterItHasLeftQuarantine() {
         MemberInfo rising = MemberInfo.of("n2").withData(6).rising(true);
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));

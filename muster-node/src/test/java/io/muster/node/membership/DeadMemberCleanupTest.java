@@ -89,7 +89,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void aLeaderRemembersNothingOfItsEarlierLeadership() {
+    void newTermResetsTheDisconnectionTimers() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(5)));
         assertEquals(List.of(), after(10 * MINUTE, 3, voters(5)));
@@ -97,7 +97,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void aVoterStaysUntilAnotherOneHasTakenItsPlaceButALearnerDoesNot() {
+    void minimumVoterCountProtectsDeadVotersButNotLearners() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(3)));
         assertEquals(List.of(), after(MINUTE, 1, voters(3)));

@@ -104,7 +104,7 @@ class LeaderPriorityTest {
 
     /** A voter with a full disk under light load is never far behind, but never catches up. */
     @Test
-    void whoDoesNotStoreWhatIsWrittenDoesNotTakeOver() {
+    void voterThatStoresNoNewEntriesIsNotChosen() {
         eager.put(N2, 2 + 8);
         LeaderPriority leaderPriority = of("normal", "0");
         for (int look = 0; look < 50; look++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** How n1 decides on the handshakes of its peers. */
 class PeerAdmissionTest extends AdmissionFixture {
     @Test
-    void aMemberMayComeAgainAndMayBeRestarted() {
+    void memberMayReconnectAndRestartWithTheSameDirectory() {
         assertNull(answer(5, 1, 100));
         assertNull(answer(5, 1, 100), "another connection of the same process");
         assertNull(answer(5, 2, 101));
@@ -39,7 +39,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** The start count matches, but the earlier incarnations do not. */
     @Test
-    void anOldCopyThatHasStartedAloneIsFoundOut() {
+    void oldCopyThatStartedInIsolationIsDetected() {
         assertNull(answer(5, 2, 102));
         assertNull(answer(n2(5, 4, 104, Wish.NOTHING, 0, 0, List.of(103L, 102L, 101L)), false));
         assertEquals(
@@ -112,7 +112,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
-    void aMemberThatTheOthersHaveTakenInAgainIsHeardOnlyAsALeaderUntilTheLogNamesItHereToo() {
+    void readmittedMemberIsAcceptedOnlyAsLeaderUntilTheLocalLogRecordsIt() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
         IdentityFence group = fence(1);
@@ -159,7 +159,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Here n1 itself has lost its data, and only another group has readmitted it. */
     @Test
-    void whoeverHasLostTheDataOfAGroupElectsNobodyThereUntilItIsTakenInAgain() {
+    void nodeWithALostDirectoryDoesNotVoteInAGroupBeforeReadmission() {
         Message vote = new Message.Vote(-5, N1, N2, 5, true, 1, new EntryId(8, 4), false);
         IdentityFence late = fence(-5);
         assertTrue(late.says(vote));
@@ -189,7 +189,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Automatic repair uses this count to find out whether a majority runs. */
     @Test
-    void whoAsksIsToldHowManyVoteUnlessThisNodeDoesNot() {
+    void probeReplyHasTheVoterCountOnlyIfThisNodeVotes() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
         assertEquals(3, admission.passport(0, asks).voters());
         assertEquals(0, admission.passport(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
@@ -304,7 +304,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: an old join request undoes a removal shortly after the join. */
     @Test
-    void aWishThatWasGrantedIsForgottenSoThatItUndoesNoRemoval() {
+    void fulfilledJoinRequestIsDropped() {
         status = status(Membership.ofVoters(N1), 1, 1);
         admission.asked(n2(5, 1, 100, Wish.VOTER));
         admission.tick(1);
@@ -331,7 +331,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a node that is unaware of its removal quarantines one that has just joined. */
     @Test
-    void whoeverIsNoMemberAnyMoreSilencesNobody() {
+    void removedMemberCannotQuarantineThisNode() {
         status = status(Membership.ofVoters(N1), 1, 1);
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
@@ -385,7 +385,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: the log reverts to the old id before the node connects, in an endless cycle. */
     @Test
-    void whoeverKeepsNothingStaysNamedByTheDataWithWhichItWasTakenInAgain() {
+    void inMemoryNodeKeepsTheDirectoryIdOfItsReadmission() {
         open(NodeMetadataFile.inMemory(NodeMetadata.fresh(1, false)));
         assertNull(answer(5, 0, 100));
         assertEquals(5, admission.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");
@@ -397,7 +397,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a lagging peer quarantines a voter that does not know its commit index yet. */
     @Test
-    void whoeverHasItsVoteIsNamedForGood() {
+    void directoryIdOfAVoterCountsAsCommitted() {
         Membership votes = THREE.with(List.of(
                 new Change(N1, Standing.VOTER, MemberInfo.of("n1").withData(1).encode()),
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));

@@ -54,7 +54,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void aWipedNodeElectsNobodyWhoLacksWhatItHadAcknowledged() {
+    void wipedNodeDoesNotElectALeaderThatLacksAcknowledgedEntries() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         leader.write("one");

@@ -78,7 +78,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** An older snapshot could leave a gap before the leader's log. */
     @Test
-    void anAnswerThatCoversLessIsNoAnswer() {
+    void followerSnapshotOlderThanTheOfferIsIgnored() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 99, BYTES);
         loses = sent -> {

@@ -102,7 +102,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
 
     /** Another leader has supplied the missing entries, and the node has then taken its own snapshot. */
     @Test
-    void whoeverGetsFurtherByItselfFetchesNoMore() {
+    void newerLocalSnapshotCancelsTheFetch() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         run(8);
@@ -309,7 +309,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
 
     /** A full disk is tolerated, but an I/O failure that follows it is not. */
     @Test
-    void aFullDiskThatRefusesToForgetAnUnfinishedFileEndsTheCourier() {
+    void failedCleanupAfterAFullDiskHaltsTheWorker() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.disk.failWith((op, name) -> {
             if (op == CrashDevice.Op.WRITE) {
@@ -323,9 +323,9 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         assertTrue(String.valueOf(thrown.getMessage()).endsWith("not forgotten"), thrown::toString);
 
         NoSpaceException full = new NoSpaceException("full", new IOException("no space"));
-        SnapshotWorker.demandFull(full);
+        SnapshotWorker.rethrowUnlessDiskFull(full);
         full.addSuppressed(thrown);
-        assertThrows(UncheckedIOException.class, () -> SnapshotWorker.demandFull(full));
+        assertThrows(UncheckedIOException.class, () -> SnapshotWorker.rethrowUnlessDiskFull(full));
     }
 
     @Test

@@ -64,7 +64,7 @@ class SnapshotSchedulerTest {
     }
 
     @Test
-    void itIsWrittenOutOnceTheOthersHaveWrittenMuchAndKeepsNoMoreThanItHas() {
+    void writesOfOtherGroupsTriggerASnapshotOfAnIdleGroup() {
         write(3);
         logged += 4 * BYTES - 1;
         scheduler.look(0);
@@ -90,7 +90,7 @@ class SnapshotSchedulerTest {
 
     /** The applier may run no check during a snapshot, because it is idle or writes the state itself. */
     @Test
-    void theNextOneWaitsAsLongAsTheLastOneTook() {
+    void nextSnapshotWaitsAsLongAsTheLastOneTook() {
         write(1_000);
         now = 50;
         ((SnapshotTask.Finish) tasks().getFirst()).due.end();
@@ -103,7 +103,7 @@ class SnapshotSchedulerTest {
 
     /** A small state is saved before the applier has taken its next step. */
     @Test
-    void aCourierWhoIsThroughAtOnceGetsTheNextOneToo() {
+    void snapshotThatCompletesImmediatelyDoesNotBlockTheNext() {
         WitnessState frozen = new WitnessState("g");
         List<SnapshotTask> saved = new ArrayList<>();
         workerSignal.wakeBy(() -> snapshotWorker.drain(task -> {

@@ -57,7 +57,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void aHeadKnowsTheMembersAndTheLogKeepsAllSinceTheOneBefore() {
+    void snapshotRecordsTheMembersAndRetainsEntriesSinceThePreviousOne() {
         Payload members = Membership.ofVoters(1, 2, 3).encode();
         assertEquals(List.of(), pass(1, EntryKind.CONFIG, members));
         SnapshotTask.Save head = pass(11, EntryKind.COMMAND, Payload.EMPTY).getFirst();
@@ -77,7 +77,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void aHeadThatWasNotSavedLeavesTheLogAsItIs() {
+    void failedSnapshotDoesNotCompactTheLog() {
         SnapshotTask.Save head = pass(10, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         SnapshotWorker.notTaken(1, head.mark, head.due, new IOException("planted"));
         scheduler.look(Duration.ofHours(2).toNanos());

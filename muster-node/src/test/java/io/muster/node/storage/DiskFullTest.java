@@ -205,7 +205,7 @@ class DiskFullTest extends WithCluster {
         Cluster.Member next = cluster.leader();
         assertNotEquals(last.id(), next.id());
         assertJournal(next.read(), written, unknown);
-        demandFull(writeUntilRefused(next, "more-", written, unknown));
+        rethrowUnlessDiskFull(writeUntilRefused(next, "more-", written, unknown));
 
         disks.values().forEach(disk -> disk.full = false);
         next.write("there is room");
@@ -244,10 +244,10 @@ class DiskFullTest extends WithCluster {
         for (int writer = 0; writer < writers; writer++) {
             refusals.add(writeUntilRefused(node, "w" + writer + "-", written, unknown));
         }
-        refusals.forEach(DiskFullTest::demandFull);
+        refusals.forEach(DiskFullTest::rethrowUnlessDiskFull);
     }
 
-    private static void demandFull(CompletableFuture<StorageException> told) {
+    private static void rethrowUnlessDiskFull(CompletableFuture<StorageException> told) {
         StorageException refusal = told.join();
         assertEquals(StorageException.Reason.DISK_FULL, refusal.reason());
         assertEquals(Outcome.DEFINITE, refusal.outcome());

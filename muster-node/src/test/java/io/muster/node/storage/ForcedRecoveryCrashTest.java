@@ -99,7 +99,7 @@ class ForcedRecoveryCrashTest {
     }
 
     @Test
-    void whateverIsLeftIsTheOldClusterOrTheNewOneOrIsFinishedByTheNextCall() {
+    void crashLeavesTheOldClusterOrTheNewOneOrAResumableState() {
         CrashDevice before = used();
         SplittableRandom random = new SplittableRandom(7);
         int refused = 0;

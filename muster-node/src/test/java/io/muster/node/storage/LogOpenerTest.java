@@ -129,7 +129,7 @@ class LogOpenerTest {
 
     /** No peer has the entries after the snapshot, even though the node has met peers before. */
     @Test
-    void aNodeThatDecidesAloneDoesNotGoOnFromItsSnapshotWithoutItsLog() throws IOException {
+    void singleVoterRefusesToStartFromASnapshotWithoutItsLog() throws IOException {
         NodeStorage before = open(new CustomLog(new MemoryLog()));
         before.metadata().write(before.metadata().metadata().meeting(7, new NodeMetadata.Met(1, 2, 3)));
         Payload members = before.restored(1).configs().get(0).payload();

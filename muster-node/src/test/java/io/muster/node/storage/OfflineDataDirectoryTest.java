@@ -217,7 +217,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void damagedDataStayWhereTheyAreUntilAMajorityRunsWithoutThem() {
+    void automaticRepairWaitsUntilAMajorityRuns() {
         Path data = stoppedNode(true);
         flip(file(data, "log"), FIRST_BATCHES + 100);
         Map<String, Long> before = sums(data);

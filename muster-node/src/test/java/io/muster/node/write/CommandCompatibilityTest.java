@@ -42,7 +42,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void aLeaderTakesOnlyWhatAllMembersKnow() {
+    void leaderAcceptsOnlyCommandsThatAllMembersKnow() {
         assertNull(refusal(3), "nobody was met");
         node.meets(2, false, 2, 1);
         assertNull(refusal(3));

@@ -82,7 +82,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void aLateReplyToACallOfAnEarlierLifeAnswersNoCallOfThisOne() {
+    void lateReplyForAnEarlierIncarnationCompletesNoCall() {
         WriteRouter before = forwarder(1_000);
         before.arrive(call(1), 0);
         long earlier = sentToken();
