@@ -62,4 +62,4 @@ java.util.logging.FileHandler.formatter=java.util.logging.SimpleFormatter
 PROPERTIES
 # shellcheck disable=SC2086 # The flags are several words.
 exec "$JAVA_HOME/bin/java" $flags -Djava.util.logging.config.file="$here/target/logging.properties" -Dorg.jboss.logging.provider=jdk \
-    -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"
+    -Dslf4j.internal.verbosity=ERROR -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"
