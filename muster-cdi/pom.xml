@@ -87,7 +87,7 @@
       <artifactId>muster-testing</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the code of the book, and so that the rules of the house hold for it, too. -->
+    <!-- The samples of the manual use it, and the architecture rules apply to it. -->
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>muster-mvstore</artifactId>

@@ -378,7 +378,7 @@ class MusterConfigTest {
                         .preference());
     }
 
-    /** Parity M5: an address that is kept for ever is never looked for again. */
+    /** A JVM that caches an address forever never resolves a moved peer again. */
     @Test
     void aJvmThatNeverForgetsAnAddressIsWarnedOf() {
         String property = "networkaddress.cache.negative.ttl";

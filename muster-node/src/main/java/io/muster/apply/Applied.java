@@ -15,17 +15,20 @@ public final class Applied {
         /** The session is open. */
         SESSION_OPENED(3),
         /**
-         * No such session, or none any more: not applied by this entry. If the session was open before, then not by any
-         * later entry either; an earlier one may have applied it, so only who proposed it once knows that nobody did.
+         * The session is unknown or has expired, so this entry did not apply the command. If the session was open
+         * before, no later entry will. An earlier entry may have, so the outcome is definite only for a single
+         * proposal.
          */
         SESSION_UNKNOWN(4),
-        /** The sequence lies below what the session keeps: not applied by this entry; whether before is forgotten. */
+        /**
+         * The session has evicted this sequence number. This entry did not apply the command; an earlier one may have.
+         */
         STALE(5),
         /** The idempotency key belongs to another command: never applied. */
         KEY_CONFLICT(6),
         /** An entry without a command. */
         NOTHING(7),
-        /** Bytes that no build can have meant as a command of this group: never applied. */
+        /** The bytes are not a command of this group in any build, and are never applied. */
         REJECTED(8);
 
         private final int code;
@@ -34,7 +37,7 @@ public final class Applied {
             this.code = code;
         }
 
-        /** What the fingerprint counts; never changed. */
+        /** Returns the number that enters the fingerprint, and must never change. */
         int code() {
             return code;
         }
@@ -54,12 +57,7 @@ public final class Applied {
         this.firstIndex = firstIndex;
     }
 
-    /**
-     * An entry that a snapshot has brought.
-     *
-     * @param entry committed, and not applied here
-     * @return says nothing of what came of it
-     */
+    /** Returns the placeholder for a committed entry that a snapshot covers, whose result is unknown here. */
     public static Applied unseen(Entry entry) {
         return of(entry.index(), entry.term(), Kind.NOTHING);
     }
@@ -77,29 +75,17 @@ public final class Applied {
         return new Applied(index, term, kind, stored.result(), stored.index());
     }
 
-    /**
-     * Position of the entry that was applied now.
-     *
-     * @return its index
-     */
+    /** Returns the index of the entry. */
     public long index() {
         return index;
     }
 
-    /**
-     * Term of that entry.
-     *
-     * @return its term
-     */
+    /** Returns the term of the entry. */
     public long term() {
         return term;
     }
 
-    /**
-     * What the entry came to.
-     *
-     * @return the kind
-     */
+    /** Returns the kind of result. */
     public Kind kind() {
         return kind;
     }
@@ -113,11 +99,7 @@ public final class Applied {
         return result;
     }
 
-    /**
-     * Position at which the command took effect: of an earlier entry if this one repeats it.
-     *
-     * @return index to tell the caller
-     */
+    /** Returns the index at which the command took effect, which is an earlier one for a duplicate. */
     public long firstIndex() {
         return firstIndex;
     }

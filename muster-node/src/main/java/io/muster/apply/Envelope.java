@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * records.
  */
 public final class Envelope {
-    /** Most that an envelope adds to a command. */
+    /** The most bytes that an envelope adds to a command. */
     public static final int OVERHEAD_MAX = 34 + 8 + 4 + 1 + WriteOptions.KEY_BYTES_MAX;
 
     private static final int TIME = 0;
@@ -155,16 +155,15 @@ public final class Envelope {
     }
 
     /**
-     * Opens a session, or renews it. The same call again is harmless.
+     * Creates the envelope that opens or renews a session. Repeating it is harmless.
      *
-     * <p>A session that has gone never comes back under its id, however late a repetition of its OPEN arrives:
-     * otherwise a repetition of a command that it had applied would be applied again. The replicas tell by {@code
-     * born}: when a session goes, whatever was born no later than it cannot be opened any more. So a client whose OPEN
-     * is answered with {@link Applied.Kind#SESSION_UNKNOWN} draws another id and takes an index that it knows by then,
-     * at best the one of that answer.
+     * <p>An evicted session is never reopened, however late a duplicate OPEN arrives, because a duplicate command would
+     * then be applied again. Replicas detect this by {@code born}: after an eviction, they refuse every session whose
+     * {@code born} is not higher. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore draws another id
+     * and a newer index, preferably that of the answer.
      *
      * @param session chosen by the client at random, from 1
-     * @param timeoutMillis idle time after which it may go, in log time
+     * @param timeoutMillis the idle time after which it may expire, in log time
      * @param born an index that the client knows to be committed as it draws the id, 0 if it knows none; the same in
      * each
      *     repetition of the call
@@ -200,7 +199,7 @@ public final class Envelope {
     /**
      * Stamps the leader's clock into an envelope that nothing else reads yet.
      *
-     * @param envelope changed in place, and given away
+     * @param envelope changed in place; the caller must not use it afterwards
      * @param millis clock of the leader, ms since 1970
      * @return what to propose
      */
@@ -246,11 +245,9 @@ public final class Envelope {
     }
 
     /**
-     * Finds whose call an envelope carries.
+     * Returns the id of the call in a COMMAND envelope.
      *
-     * @param envelope a COMMAND envelope
-     * @return id of the logical call
-     * @throws MalformedEnvelopeException if it is none
+     * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static CommandId commandId(byte[] envelope) {
         return commandId(Payload.wrap(envelope));
@@ -261,7 +258,7 @@ public final class Envelope {
      *
      * @param envelope the payload of the entry
      * @return id of the logical call
-     * @throws MalformedEnvelopeException if it is no envelope
+     * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static CommandId commandId(Payload envelope) {
         ByteBuffer in = envelope.asBuffer();
@@ -293,7 +290,7 @@ public final class Envelope {
      *
      * @param envelope a COMMAND envelope
      * @return one command, or those of a bulk write
-     * @throws MalformedEnvelopeException if it is none
+     * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static List<byte[]> commands(byte[] envelope) {
         return decodeCommand(Payload.wrap(envelope)).commands();

@@ -23,7 +23,7 @@ final class Fingerprint {
         return z ^ (z >>> 31);
     }
 
-    /** One more element of a sequence; order counts. */
+    /** Adds an element to the hash of an ordered sequence. */
     static long then(long sum, long element) {
         return mix(sum * GOLDEN + element);
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * <p>The window starts at the first application. An expired key is treated as unused.
  */
 final class IdempotencyKeys {
-    /** What one key costs besides its text, its hash and its answer, about. */
+    /** The estimated bytes of one key, besides its text, its hash and its result. */
     private static final int OVERHEAD = 160;
 
     /** A stored key. */
@@ -43,7 +43,7 @@ final class IdempotencyKeys {
 
     private final long bytesMax;
     private final Map<String, Kept> keys = new HashMap<>();
-    /** The same by the index of their first use: the oldest goes first. */
+    /** The keys by the index of their first use, which is the order of eviction. */
     private final Results<Kept> order = new Results<>();
 
     private long bytes;
@@ -60,7 +60,7 @@ final class IdempotencyKeys {
         return bytes;
     }
 
-    /** A hash that nobody can aim at: two commands with one key are told apart by it. */
+    /** Returns a collision-resistant hash, which distinguishes two commands with one key. */
     static byte[] hash(byte[] command) {
         try {
             return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(command), 16);
@@ -124,7 +124,7 @@ final class IdempotencyKeys {
         bytes -= oldest.bytes();
     }
 
-    /** Writes what is kept now, on any thread and while keys come and go. */
+    /** Captures the table, so that any thread can write it while it changes. */
     Consumer<Packer> freeze() {
         Results<Kept> now = order.copy();
         return out -> {

@@ -44,9 +44,9 @@ sealed interface MachineState {
     }
 
     /**
-     * Finds the way of a machine, which is still as its constructor made it.
+     * Chooses the strategy for a newly constructed state machine.
      *
-     * @throws IllegalArgumentException if its own way does not work
+     * @throws IllegalArgumentException if its own saving or loading fails
      */
     static MachineState of(StateMachine<?, ?> machine, String name, Codecs codecs) {
         boolean writes = overrides(machine, "save", SnapshotOut.class) || overrides(machine, "freeze");
@@ -138,7 +138,7 @@ sealed interface MachineState {
 
     /** The state machine implements saving and loading itself. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
-        /** Lets the machine write and read its empty state, so that most mistakes show before there is one to lose. */
+        /** Saves and loads the empty state once, so that most mistakes show before there is data to lose. */
         static ByParts tried(StateMachine<?, ?> machine, Parts parts) {
             ByParts way = new ByParts(machine, parts);
             ByteArrayOutputStream empty = new ByteArrayOutputStream();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to its caller. After a failure, an instance rejects all calls.
  */
 public final class ReplicatedState {
-    /** Between the name of a group and what tells it from others that have had that name. */
+    /** Separates the name of a group from the number that distinguishes it from earlier groups with that name. */
     public static final char SUFFIX = '#';
 
     private static final byte[] NO_HASH = new byte[0];
@@ -55,8 +55,8 @@ public final class ReplicatedState {
     /**
      * An empty state, before the first entry.
      *
-     * @param group name of the group; where others may have had it, with a {@link #SUFFIX} and a number, so that it
-     *     draws other ids than they did, and takes no snapshot of theirs
+     * @param group the name of the group. If a deleted group may have had it, it ends in {@link #SUFFIX} and a number,
+     *     so that this group draws other ids and rejects that group's snapshots
      * @param handler state of the application
      */
     public ReplicatedState(String group, CommandHandler handler) {
@@ -81,14 +81,14 @@ public final class ReplicatedState {
     }
 
     /**
-     * The state that was written, here or on another replica: from here on both give the same answers and digests.
+     * Restores a state that any replica has saved. Both give the same results and digests from then on.
      *
      * @param group name of the group
      * @param handler state of the application; what it holds is replaced
      * @param limits bounds on what is kept for repetitions
      * @param in what {@link #save} or {@link #freeze} has written, read to its end
      * @return the state after the entry {@link #applied()}
-     * @throws UnreadableStateException if these are no bytes of such a state; the handler is of no use then
+     * @throws UnreadableStateException if the bytes are not such a state; the handler is then unusable
      * @throws IOException only what {@code in} has thrown
      */
     public static ReplicatedState load(String group, CommandHandler handler, ApplyLimits limits, InputStream in)
@@ -111,18 +111,14 @@ public final class ReplicatedState {
         return state;
     }
 
-    /**
-     * Why this state cannot be written, so that the log of the group can never be cut.
-     *
-     * @return null if it can
-     */
+    /** Returns why this state cannot be saved, so that its log cannot be compacted, or null if it can. */
     public @Nullable String unsavable() {
         return handler.unsavable();
     }
 
     /**
-     * Writes the state. Nothing may be applied meanwhile, so ask {@link #freeze} first. Equal states give equal bytes
-     * as far as the handler promises it. The state is as good as before, whatever happens.
+     * Writes the state. Nothing may be applied meanwhile, so prefer {@link #freeze}. Equal states give equal bytes if
+     * the handler guarantees that. A failure leaves the state unchanged.
      *
      * @param out where to, in pieces; not closed
      * @throws IOException only what {@code out} has thrown
@@ -133,9 +129,8 @@ public final class ReplicatedState {
     }
 
     /**
-     * Takes hold of the state as it is now, so that it can be written on another thread while entries are applied.
-     * Takes a few ns for each session, answer and key that is kept, and does not grow with the state of the
-     * application.
+     * Captures the state, so that another thread can write it while entries are applied. The time grows with the stored
+     * sessions, results and keys, but not with the application's state.
      *
      * @return writes what {@link #save} would have written now; null if the handler cannot do this
      */
@@ -173,7 +168,6 @@ public final class ReplicatedState {
      * Applies the next committed entry.
      *
      * @param entry its index is one above {@link #applied()}
-     * @return what it came to
      * @throws io.muster.raft.InvariantViolation if the index does not follow
      * @throws ApplyHaltedException if the entry cannot be applied on this replica; its cause says why
      */
@@ -195,7 +189,8 @@ public final class ReplicatedState {
                 case NOOP, CONFIG -> applyInternal(entry);
             };
         } catch (Throwable e) {
-            // Also an Error: memory or linkage of this replica is no result, and the next entry must not be tried.
+            // An Error, such as a lack of memory, is local to this replica. It is not a result, and no later entry may
+            // run.
             halted = e.toString();
             ApplyHaltedException failure = new ApplyHaltedException(entry.index(), halted, null);
             failure.initCause(e);
@@ -287,7 +282,7 @@ public final class ReplicatedState {
             notices = context.notices();
             return new Stored(Applied.Kind.RESULT, entry.index(), result);
         } catch (CommandRejectedException e) {
-            // without its text, which may differ between builds
+            // The message is not stored, because it may differ between builds.
             return new Stored(Applied.Kind.REJECTED, entry.index(), NO_RESULT);
         }
     }
@@ -358,38 +353,22 @@ public final class ReplicatedState {
         return Instant.ofEpochMilli(logMillis);
     }
 
-    /**
-     * Number of open client sessions.
-     *
-     * @return for metrics
-     */
+    /** Returns the number of open client sessions. */
     public int openSessions() {
         return sessions.size();
     }
 
-    /**
-     * Number of idempotency keys that are kept.
-     *
-     * @return for metrics
-     */
+    /** Returns the number of stored idempotency keys. */
     public int keptKeys() {
         return keys.size();
     }
 
-    /**
-     * Number of commands that were answered from what is kept instead of being applied again.
-     *
-     * @return for metrics
-     */
+    /** Returns the number of duplicate commands that got a stored result. */
     public long duplicates() {
         return duplicates;
     }
 
-    /**
-     * Memory that is taken by what is kept for repetitions.
-     *
-     * @return bytes, about
-     */
+    /** Returns the estimated bytes of the deduplication tables. */
     public long keptBytes() {
         return sessions.bytes() + keys.bytes();
     }

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class Results<T> {
     private static final int PLACES_MIN = 8;
 
-    // places first .. first + size - 1, round the end, ascending by number
+    // The slots from first to first + size - 1 wrap around, and are sorted by number.
     private long[] numbers = new long[PLACES_MIN];
     private @Nullable T[] results = places(PLACES_MIN);
     private int first;
     private int size;
 
-    @SuppressWarnings("unchecked") // nobody else sees the array
+    @SuppressWarnings("unchecked") // the array does not escape
     private static <T> @Nullable T[] places(int count) {
         return (@Nullable T[]) new @Nullable Object[count];
     }
@@ -28,7 +28,7 @@ final class Results<T> {
         return size;
     }
 
-    /** What has the lowest number of all; null if nothing is kept. */
+    /** Returns the value with the lowest number, or null if there is none. */
     @Nullable
     T first() {
         return size == 0 ? null : results[first];
@@ -74,7 +74,7 @@ final class Results<T> {
         return null;
     }
 
-    /** Drops the result of a number, wherever it stands; null if there is none. */
+    /** Removes and returns the value of any number, or returns null. */
     @Nullable
     T remove(long number) {
         T dropped = find(number);
@@ -100,7 +100,7 @@ final class Results<T> {
         return dropped;
     }
 
-    /** The same results in arrays of their own. */
+    /** Returns a shallow copy. */
     Results<T> copy() {
         Results<T> copy = new Results<>();
         copy.numbers = numbers.clone();
@@ -125,7 +125,7 @@ final class Results<T> {
         void visit(long number, T result);
     }
 
-    /** How many numbers are lower. */
+    /** Returns how many stored numbers are lower than the given one. */
     private int rank(long number) {
         if (size == 0 || number > numbers[place(size - 1)]) {
             return size;

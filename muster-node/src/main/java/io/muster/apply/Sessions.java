@@ -31,7 +31,7 @@ final class Sessions {
 
         private long timeout;
         private long expiresAt;
-        /** Where it stands in the queue; {@code queuedAt <= expiresAt}, brought up to date when its turn comes. */
+        /** Its key in the expiry queue, at most {@code expiresAt}. It is updated when it reaches the head. */
         private long queuedAt;
 
         private long bytes;
@@ -42,7 +42,7 @@ final class Sessions {
             this.results = results;
         }
 
-        /** What is written of it; the answers are shared, they never change. */
+        /** Copies the session for a snapshot. The results are immutable and shared. */
         private Session copy() {
             Session copy = new Session(id, born, results.copy());
             copy.floor = floor;
@@ -81,7 +81,7 @@ final class Sessions {
     private final PriorityQueue<Session> byExpiry = new PriorityQueue<>(
             Comparator.<Session>comparingLong(s -> s.queuedAt).thenComparingLong(s -> s.id));
     private long bytes;
-    /** One above the birth of every session that has gone: whatever was born below it cannot be opened any more. */
+    /** One above the highest {@code born} of all evicted sessions. A lower one cannot be opened. */
     private long bornMin;
     /** Consecutive commands mostly share their session. */
     private @Nullable Session lastActive;
@@ -98,7 +98,7 @@ final class Sessions {
         return bytes;
     }
 
-    /** Opens a session or renews it; false if it may be one that has gone, or if its birth lies in the future. */
+    /** Opens or renews a session. Returns false if it may have been evicted, or if {@code born} is a future index. */
     boolean open(Envelope.Open command, long index, long now) {
         long timeoutMillis = command.timeoutMillis();
         Session session = open.get(command.session());
@@ -120,8 +120,8 @@ final class Sessions {
     }
 
     /**
-     * Finds the session of a command and counts it as active. A session that is still there is taken even if its time
-     * is up: what it knows is still right, and only those whom nobody asks for are swept.
+     * Finds the session of a command and marks it active. An overdue session that was not swept yet is accepted,
+     * because its results are still correct.
      */
     @Nullable
     Session active(long id, long now) {
@@ -147,7 +147,7 @@ final class Sessions {
         raiseFloor(session, below);
     }
 
-    /** Keeps an answer; the oldest of the session, then the oldest sessions give way to it. */
+    /** Stores a result, evicting first the session's oldest results and then the oldest sessions. */
     void keep(Session session, long sequence, Stored stored) {
         raiseFloor(session, sequence - limits.sequences() + 1);
         session.results.put(sequence, stored);
@@ -211,7 +211,7 @@ final class Sessions {
         byExpiry.add(session);
     }
 
-    /** The session has left the queue already. */
+    /** Removes a session that has already left the expiry queue. */
     private void end(Session session) {
         open.remove(session.id);
         lastActive = null;
@@ -219,7 +219,7 @@ final class Sessions {
         bornMin = Math.max(bornMin, session.born + 1);
     }
 
-    /** Writes the table as it is now, on any thread and while it changes: takes some ns for each session and answer. */
+    /** Captures the table, so that any thread can write it while it changes. */
     Consumer<Packer> freeze() {
         long born = bornMin;
         List<Session> copies = new ArrayList<>(open.size());

@@ -141,8 +141,7 @@ final class StateFormat {
                 } catch (UncheckedIOException e) {
                     throw e;
                 } catch (IOException e) {
-                    // the stream says what it has to say unchecked, so this is the handler's own word for bytes it
-                    // misses
+                    // The stream's own errors are unchecked, so the handler has thrown this one for missing bytes.
                     throw new UnreadableStateException("section handler: " + e, e);
                 }
                 if (chunks.read() >= 0) {

@@ -12,7 +12,7 @@ import io.muster.codec.Unpacker;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Stored(Applied.Kind kind, long index, byte[] result) {
-    /** What one answer costs besides its bytes, about. */
+    /** The estimated bytes of one result, besides its content. */
     private static final int OVERHEAD = 96;
 
     int bytes() {

@@ -164,7 +164,7 @@ public final class TypedStateMachine implements CommandHandler {
         };
     }
 
-    /** Lets a checked exception through as what it is: the caller of a typed write declares what it expects. */
+    /** Throws a checked exception unchanged, because the caller of a typed write declares what it expects. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <E extends Throwable> E same(Throwable exception) throws E {
         throw (E) exception;
@@ -177,7 +177,7 @@ public final class TypedStateMachine implements CommandHandler {
             decoded = commands.decode(command);
         } catch (MalformedValueException e) {
             if (Unpacker.wellFormed(command)) {
-                // perhaps a command of another build, which other replicas may apply: no guess here
+                // It may be a command of another build, which other replicas apply, so this one must halt.
                 throw e;
             }
             throw new CommandRejectedException(

@@ -13,27 +13,23 @@ public interface Duty {
     String name();
 
     /**
-     * Does what there is to do, and returns without waiting for more.
+     * Runs one iteration, and returns without waiting for further work.
      *
      * @param nowNanos the time, as {@link System#nanoTime()} counts it
-     * @return 0 if nothing is left that it knows of; anything else asks for the next turn at once
+     * @return 0 if no work is known to be left; otherwise the next iteration runs at once
      */
     int doWork(long nowNanos);
 
     /**
-     * Waits until there may be work again, and not at all if some has come meanwhile. Called after a turn that has left
-     * nothing.
+     * Waits until there may be work, unless some has arrived meanwhile. Called after an iteration that left none.
      *
-     * @param nowNanos the time at the beginning of that turn
+     * @param nowNanos the time at the start of that iteration
      */
     void idle(long nowNanos);
 
     /**
-     * How long the turn in progress has got nowhere. For duties whose turns may take long: by their length alone nobody
-     * can tell them from one that hangs.
-     *
-     * @param nowNanos the time; any thread may ask
-     * @return nanoseconds; as long as the turn, if it never says
+     * Returns the nanoseconds for which the current iteration has made no progress, which distinguishes a long
+     * iteration from one that hangs. By default the whole iteration counts. Any thread may call this.
      */
     default long stalledNanos(long nowNanos) {
         return Long.MAX_VALUE;

@@ -25,11 +25,9 @@ public final class DutyRunner implements Worker {
     private volatile long lastTurn = System.nanoTime();
 
     /**
-     * Prepares the thread; it does not run yet.
+     * Creates the thread without starting it.
      *
-     * @param duty what to do
-     * @param bell makes {@link Duty#idle} return, from any thread
-     * @param onFailure told once, on the duty's thread, when a turn threw
+     * @param onFailure called once, on the duty's thread, if an iteration throws
      */
     public DutyRunner(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         this.duty = duty;
@@ -68,7 +66,7 @@ public final class DutyRunner implements Worker {
             // User code may have set the interrupt flag, with which the thread could never park again.
             Thread.interrupted();
             lastTurn = now;
-            // a lock inside the turn may have used up the wake-up that came with the stop
+            // A lock inside the iteration may have consumed the wake-up of the stop.
             if (work == 0 && !stopping) {
                 turnSince = 0;
                 duty.idle(now);

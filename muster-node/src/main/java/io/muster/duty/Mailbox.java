@@ -23,7 +23,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         private @Nullable Item below;
         private int depth;
 
-        /** Lies nowhere yet. */
+        /** Creates an item that is in no mailbox. */
         protected Item() {}
     }
 
@@ -44,16 +44,10 @@ public final class Mailbox<T extends Mailbox.Item> {
     private final WakeSignal bell;
     private final Class<T> type;
     private volatile @Nullable Item top;
-    // taken out and not handed over, since the owner failed at an earlier item; oldest first
+    // Items that a drain removed but did not deliver, because the consumer threw; oldest first.
     private @Nullable Item stranded;
 
-    /**
-     * An empty mailbox.
-     *
-     * @param type type of the items
-     * @param capacity most items that wait, at least 1
-     * @param bell wakes the owner
-     */
+    /** Creates an empty mailbox, whose signal wakes the consumer. */
     public Mailbox(Class<T> type, int capacity, WakeSignal bell) {
         if (capacity < 1) {
             throw new IllegalArgumentException("invalid mailbox capacity " + capacity);
@@ -66,7 +60,7 @@ public final class Mailbox<T extends Mailbox.Item> {
     /**
      * Puts an item in and wakes the owner. What was offered first by one thread is drained first.
      *
-     * @param item given away if it was taken
+     * @param item the item, which belongs to the consumer if it is accepted
      * @return false if the mailbox is full or closed; nothing happened then
      */
     public boolean offer(T item) {
@@ -78,10 +72,9 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     /**
-     * Puts an item in and lets the owner sleep: it finds the item when something else wakes it, or when it looks for
-     * work once more before it sleeps.
+     * Adds an item without waking the consumer, which finds it at its next wake-up or its last check before sleeping.
      *
-     * @param item given away if it was taken
+     * @param item the item, which belongs to the consumer if it is accepted
      * @return false if the mailbox is full or closed; nothing happened then
      */
     public boolean leave(T item) {
@@ -100,7 +93,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         }
     }
 
-    /** Wakes the owner for what was left here. */
+    /** Wakes the consumer for items that {@link #leave} has added. */
     public void ring() {
         bell.ring();
     }
@@ -180,11 +173,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         return top == CLOSED;
     }
 
-    /**
-     * How much waits.
-     *
-     * @return number of items at some moment during the call
-     */
+    /** Returns the number of items at some moment during the call. */
     public int size() {
         Item seen = top;
         return seen == null ? 0 : seen.depth;

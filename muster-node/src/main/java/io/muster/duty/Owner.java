@@ -8,7 +8,7 @@ public final class Owner {
     private volatile @Nullable Thread thread;
 
     /**
-     * Nobody owns it yet.
+     * Creates a check without an owning thread.
      *
      * @param name for messages, such as {@code loop}
      */
@@ -30,7 +30,7 @@ public final class Owner {
     }
 
     /**
-     * Fails unless the calling thread is the owner, or nobody is yet.
+     * Throws if another thread is the owner.
      *
      * @throws IllegalStateException on the wrong thread
      */

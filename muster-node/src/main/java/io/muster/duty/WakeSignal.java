@@ -16,31 +16,23 @@ public final class WakeSignal {
     private volatile @Nullable Thread parked;
     private volatile LongConsumer parking = nanos -> LockSupport.parkNanos(this, nanos);
 
-    /** A bell that unparks the thread of {@link #ownedBy}. */
+    /** Creates a signal that unparks the thread of {@link #ownedBy}. */
     public WakeSignal() {}
 
-    /**
-     * Names the thread that waits.
-     *
-     * @param owner unparked by a ring
-     */
+    /** Sets the thread that waits. */
     public void ownedBy(Thread owner) {
         parked = owner;
     }
 
-    /**
-     * A bell that wakes by other means than unparking.
-     *
-     * @param waking wakes the owner, from any thread
-     */
+    /** Replaces unparking with another action, which any thread may run. */
     public void wakeBy(Runnable waking) {
         this.waking = waking;
     }
 
     /**
-     * A bell whose owner waits by other means than parking: a simulation notes when to go on.
+     * Replaces parking with another way to wait. A simulation schedules the next iteration instead.
      *
-     * @param other told the longest time to wait, in nanoseconds; may return early
+     * @param other receives the longest wait in nanoseconds, and may return early
      */
     public void waitBy(LongConsumer other) {
         parking = other;
@@ -51,9 +43,9 @@ public final class WakeSignal {
         sleeping.set(true);
     }
 
-    /** The owner is back. */
+    /** Records that the owner has stopped waiting. */
     public void awake() {
-        // opaque is enough to switch it off: at worst somebody rings once for nothing
+        // An opaque write suffices, because a stale value causes only a needless wake-up.
         sleeping.setOpaque(false);
     }
 
@@ -64,7 +56,7 @@ public final class WakeSignal {
         }
     }
 
-    /** Wakes the owner, or makes its next wait return at once: for what it does not find in a mailbox. */
+    /** Wakes the owner, or ends its next wait at once. Use it for work that is not in a mailbox. */
     public void wake() {
         Runnable other = waking;
         if (other != null) {
@@ -74,21 +66,12 @@ public final class WakeSignal {
         }
     }
 
-    /**
-     * Parks the owner until somebody says {@link #wake()}. May return early.
-     *
-     * @param nanos longest time to wait
-     */
+    /** Parks the owner until {@link #wake()} or the timeout. It may return early. */
     public void park(long nanos) {
         parking.accept(nanos);
     }
 
-    /**
-     * Parks the owner until somebody rings, unless there is work. May return early.
-     *
-     * @param mailbox where work would be
-     * @param nanos longest time to wait
-     */
+    /** Parks the owner until a signal or the timeout, unless the mailbox has work. It may return early. */
     public void park(Mailbox<?> mailbox, long nanos) {
         sleep();
         if (mailbox.isEmpty()) {

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
  * simulation. Thread-safe.
  */
 public interface Worker {
-    /** Takes the first turn soon. Once. */
+    /** Starts the iterations. Call this once. */
     void start();
 
-    /** Asks for the end after the present turn. May be called from within the duty. */
+    /** Requests the end after the current iteration. The duty itself may call this. */
     void stop();
 
     /**
@@ -21,33 +21,15 @@ public interface Worker {
      */
     boolean join(long nanos);
 
-    /**
-     * Its end, for whoever cannot wait for it.
-     *
-     * @return completed by the worker itself when the duty is closed, also after a failure
-     */
+    /** Returns a future that the worker completes when the duty is closed, also after a failure. */
     CompletableFuture<?> ended();
 
-    /**
-     * Whether it takes turns.
-     *
-     * @return false before the start and after the end
-     */
+    /** Returns whether it has started and not ended. */
     boolean alive();
 
-    /**
-     * How long the turn in progress has been running without getting anywhere, see {@link Duty#stalledNanos}.
-     *
-     * @param nowNanos the time
-     * @return nanoseconds, 0 while the duty waits for work
-     */
+    /** Returns how long the current iteration has made no progress, or 0 while idle; see {@link Duty#stalledNanos}. */
     long busyNanos(long nowNanos);
 
-    /**
-     * How long ago the last turn began.
-     *
-     * @param nowNanos the time
-     * @return nanoseconds
-     */
+    /** Returns how long ago the last iteration began. */
     long idleNanos(long nowNanos);
 }

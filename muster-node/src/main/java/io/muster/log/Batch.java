@@ -73,12 +73,9 @@ record Batch(
     }
 
     /**
-     * Reads a header and checks all that it says about itself; the payload is not looked at.
+     * Reads and validates a header, but not its payload.
      *
-     * @param source buffer with {@link #HEADER} bytes there
-     * @param at where in the buffer
-     * @param segment the file it should belong to
-     * @param offset where in the file it stands
+     * @param offset the position of the header in the file
      * @return null if there is no valid header of this segment for this offset
      */
     static @Nullable Batch read(ByteBuffer source, int at, SegmentHeader segment, long offset) {

@@ -52,7 +52,7 @@ final class BatchWriter {
         this.durableSeq = durableSeq;
     }
 
-    /** Goes on in another segment, behind its header; everything was flushed. */
+    /** Continues in another segment, after its header. The caller has flushed. */
     void enter(SegmentHeader next, String nextName, LogDevice.File nextFile) {
         segment = next;
         name = nextName;
@@ -95,7 +95,7 @@ final class BatchWriter {
         records = 0;
     }
 
-    /** The buffer to put the next record into, at its position; the record was found to fit. */
+    /** Returns the buffer, positioned for the next record. The caller has checked that the record fits. */
     ByteBuffer record(int recordBytes) {
         if (!joins(recordBytes)) {
             open(0);
@@ -105,7 +105,7 @@ final class BatchWriter {
         return image;
     }
 
-    /** Place of what is put into the buffer next. */
+    /** Returns the packed position of the next record. */
     long place() {
         return GroupIndex.place(imageOffset + batchAt, image.position() - batchAt);
     }
@@ -116,7 +116,7 @@ final class BatchWriter {
         }
         int payload = image.position() - batchAt - Batch.HEADER;
         int end = segment.align(image.position());
-        // the buffer is used again and again, so this is not zero by itself
+        // The buffer is reused, so the padding must be cleared.
         image.put(PADDING, 0, end - image.position());
         batchSeq++;
         Batch header = new Batch(
@@ -150,7 +150,7 @@ final class BatchWriter {
         }
     }
 
-    /** Repeats a batch of another segment under a header of this one. */
+    /** Copies a batch of another segment, with a header of this one. */
     void carry(Batch batch, ByteBuffer payload) {
         open(batch.flags() | Batch.CARRIED);
         reserve(payload.remaining());
@@ -190,7 +190,7 @@ final class BatchWriter {
         return image.position();
     }
 
-    /** Offset in the file behind everything so far. */
+    /** Returns the file offset after all records so far. */
     int endOffset() {
         return imageOffset + segment.align(image.position());
     }

@@ -34,26 +34,26 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         private @Nullable Checkpoint first;
         private @Nullable Checkpoint newest;
 
-        /** The first complete one, which every segment begins with. */
+        /** Returns the first complete checkpoint, with which every segment begins. */
         @Nullable
         Checkpoint first() {
             return first;
         }
 
-        /** The last complete one. */
+        /** Returns the last complete checkpoint. */
         @Nullable
         Checkpoint newest() {
             return newest;
         }
 
         /**
-         * The next batch behind the link.
+         * Adds the next batch after the link.
          *
-         * @return false if it cannot stand there
+         * @return false if the batch is not allowed at this position
          */
         boolean add(Batch batch, int at, ByteBuffer payload) {
             if (!batch.is(Batch.CHECKPOINT)) {
-                parts.clear(); // the write of a later one was torn, and the log went on behind what had arrived of it
+                parts.clear(); // A later checkpoint was torn, and the log continued after its intact parts.
                 return first != null;
             }
             if (RecordFormat.validLength(payload) != payload.limit()

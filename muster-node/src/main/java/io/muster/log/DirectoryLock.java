@@ -25,7 +25,7 @@ public final class DirectoryLock implements AutoCloseable {
     static final String NAME = "node.lock";
     /** Directories that this process has locked. Shared by all nodes in it, as the locks of the system are. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-    /** Descriptors whose closing would free the lock of somebody else in this process. */
+    /** Descriptors whose closing would release the lock of another class loader in this process. */
     private static final Set<FileChannel> NEVER_CLOSED = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
@@ -39,11 +39,9 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Takes the lock; makes the directory if it is missing.
+     * Takes the lock, and creates the directory if it is missing.
      *
-     * @param directory data directory
-     * @return the lock, held
-     * @throws LogFailedException if somebody else holds it, or the file system does not let us
+     * @throws LogFailedException if the lock is already held, or on an I/O error
      */
     public static DirectoryLock take(Path directory) {
         try {
@@ -62,12 +60,10 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Keeps nodes out of a directory that is only to be read, and changes nothing in it: it may be a copy that nobody
-     * can write.
+     * Locks a directory against nodes without changing it, because it may be a read-only copy.
      *
-     * @param directory a data directory
-     * @return the lock, held; empty if no node has ever run there
-     * @throws LogFailedException if a node runs there, or the file system does not let us
+     * @return empty if no node has ever run there
+     * @throws LogFailedException if a node runs there, or on an I/O error
      */
     public static Optional<DirectoryLock> takeToRead(Path directory) {
         return Files.exists(directory.resolve(NAME), LinkOption.NOFOLLOW_LINKS)
@@ -101,7 +97,7 @@ public final class DirectoryLock implements AutoCloseable {
                         file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         FileLock lock;
         try {
-            // a shared lock is all that a file gives which is open for reading, and a node wants it alone
+            // A file that is open for reading allows only a shared lock, which still excludes a node.
             lock = channel.tryLock(0, Long.MAX_VALUE, toRead);
         } catch (OverlappingFileLockException e) {
             NEVER_CLOSED.add(channel);
@@ -140,7 +136,7 @@ public final class DirectoryLock implements AutoCloseable {
             return;
         }
         try {
-            // the file stays: deleting it would let a third process lock a new file beside a second one's old one
+            // The file stays. After a deletion, two processes could lock the old and the new file.
             channel.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

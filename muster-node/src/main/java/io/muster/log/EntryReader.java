@@ -20,7 +20,7 @@ final class EntryReader {
     private LogDevice.@Nullable File cold;
     private int coldSegment = -1;
 
-    // where the cursor is
+    // The position of the cursor.
     private Segment segment;
     private int batchOffset;
     private int recordOffset;
@@ -87,7 +87,7 @@ final class EntryReader {
         batchEnd = Batch.HEADER + batch.payloadBytes();
     }
 
-    /** Goes forward to an entry of a group; leaves the cursor behind it. */
+    /** Advances to an entry of a group, and leaves the cursor after it. */
     private Entry entryOf(int groupId, Groups.Group group, long index) {
         while (true) {
             while (recordOffset >= batchEnd) {
@@ -123,12 +123,12 @@ final class EntryReader {
         throw new LogFailedException(segment.name(), offset, "a record is damaged", null);
     }
 
-    /** Where it has read last. */
+    /** Returns the segment of the last read. */
     Segment segment() {
         return segment;
     }
 
-    /** Lets go of a segment that is about to leave the log. */
+    /** Closes a segment that is about to leave the log. */
     void leave(int before) {
         if (coldSegment < before) {
             close();

@@ -65,7 +65,7 @@ public final class FileDevice implements LogDevice {
         this.access = access;
     }
 
-    /** The files of a directory that exists, each of which is opened for reading only. */
+    /** Returns a device that opens the files of an existing directory for reading only. */
     static FileDevice reading(Path directory) {
         return new FileDevice(directory, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
     }
@@ -118,7 +118,7 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Forces each new name: a directory that is gone after a power loss takes everything in it along. */
+    /** Creates directories and syncs each new name, because a power loss could otherwise remove all their files. */
     private static void make(Path path, FileAttribute<?>... mode) throws IOException {
         Path parent = path.getParent();
         if (parent != null && !Files.isDirectory(path)) {
@@ -128,18 +128,18 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Forces the names that lead to a directory which somebody else has made, perhaps a moment ago. */
+    /** Syncs the parents of a directory, which another program may have just created. */
     static void forceWayTo(Path path) {
         for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
             try {
                 forcePath(above, Duration.ZERO);
             } catch (IOException e) {
-                return; // not ours to read, or the image of a container: no reason not to start
+                return; // The parent may be unreadable or part of a container image, which must not prevent the start.
             }
         }
     }
 
-    /** What the file system refused, with the path and in words. */
+    /** Wraps an I/O error in an exception with the path and a readable reason. */
     static UncheckedIOException refused(Path path, IOException e) {
         return refused(path, "", e);
     }
@@ -157,7 +157,7 @@ public final class FileDevice implements LogDevice {
         return isFull(path, reason) ? new NoSpaceException(text, e) : new UncheckedIOException(text, e);
     }
 
-    /** The texts of Linux, macOS and Windows; in another language, what the file system itself says. */
+    /** Recognizes the English messages of Linux, macOS and Windows, and otherwise checks the free space. */
     private static boolean isFull(Path path, String reason) {
         if (FULL.matcher(reason).find()) {
             return true;
@@ -179,7 +179,7 @@ public final class FileDevice implements LogDevice {
         return directory.resolve(name);
     }
 
-    /** The path of a directory, "" for the root, checked to be none that a link leads to. */
+    /** Resolves a directory, or the root for "", and rejects symbolic links. */
     private Path realDirectory(String name) throws IOException {
         String loss = watch.loss();
         if (loss != null) {
@@ -237,7 +237,7 @@ public final class FileDevice implements LogDevice {
             try {
                 file.fill(size);
             } catch (RuntimeException e) {
-                file.close(); // a full disk must not hold the half-made file open as well
+                file.close(); // A file that fails on a full disk must not stay open.
                 throw e;
             }
             return file;
@@ -246,7 +246,7 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Asks first: a file that is filled until nothing is left takes the last space from everybody else as well. */
+    /** Checks the free space first, because filling the disk would also affect other programs. */
     private static void demandRoom(Path path, Path parent, long size) throws IOException {
         long usable = room(parent);
         if (usable < size) {
@@ -268,7 +268,7 @@ public final class FileDevice implements LogDevice {
     }
 
     private static long known(long bytes) {
-        return bytes > 0 ? bytes : Long.MAX_VALUE; // some file systems say 0 and mean that they do not know
+        return bytes > 0 ? bytes : Long.MAX_VALUE; // Some file systems report 0 for an unknown size.
     }
 
     @Override
@@ -289,7 +289,7 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** A directory, or the one that it will be made in. */
+    /** Returns a directory, or its parent if it does not exist yet. */
     private Path existing(String name) throws IOException {
         Path path = realDirectory(name);
         return Files.isDirectory(path) ? path : directory;
@@ -355,7 +355,7 @@ public final class FileDevice implements LogDevice {
 
     private static void forcePath(Path path, Duration patience) throws IOException {
         if (WINDOWS) {
-            return; // directories cannot be opened there; its file systems log names themselves
+            return; // Windows cannot open directories, and its file systems journal the names.
         }
         boolean interrupted = Thread.interrupted();
         try (FileChannel channel = FileOpener.open(patience, () -> FileChannel.open(path, StandardOpenOption.READ))) {

@@ -41,13 +41,13 @@ final class Footer {
 
     /** Receives the stretches in the order in which they start. */
     interface Stretches {
-        /** Entries from an index on, and the place of the first one. */
+        /** Receives a run of entries, with the packed position of the first. */
         void stretch(int group, long index, int count, long term, long place);
     }
 
     /** Receives the records. */
     interface Records {
-        /** An intact record stands there. */
+        /** Receives the position of an intact record. */
         void record(ByteBuffer source, int at);
     }
 
@@ -59,7 +59,7 @@ final class Footer {
         this.stretches = bytes.getInt(44);
     }
 
-    /** Puts the header before what is in a buffer, which is as long as the footer will be. */
+    /** Writes the header into a buffer that has the footer's content and final length. */
     static void seal(ByteBuffer footer, int stretches, SegmentHeader segment, Link next) {
         footer.putInt(0, MAGIC).putLong(8, segment.salt()).putLong(16, segment.segmentSeq());
         footer.putLong(24, next.prevLastBatchSeq()).putInt(32, next.prevLastHeaderCrc());
@@ -78,9 +78,9 @@ final class Footer {
     /**
      * Reads the footer of a segment.
      *
-     * @param next the link of the segment after it, which says where this one ends
-     * @param window on its file; the footer is gone when it moves
-     * @return null if there is none that can be trusted
+     * @param next the link of the next segment, which records where this one ends
+     * @param window a window on the file; moving it invalidates the footer
+     * @return null if there is no valid footer
      */
     static @Nullable Footer read(Segment segment, Link next, Window window) {
         SegmentHeader header = segment.header();
@@ -96,7 +96,7 @@ final class Footer {
             at = window.find(header.limit(), length);
             return at < 0 ? null : checked(window.slice(at, length), next);
         } catch (UncheckedIOException e) {
-            return null; // nothing is lost with it; if the disk is, the segment cannot be read either
+            return null; // The footer is optional. A failed disk is reported when the segment itself is read.
         }
     }
 
@@ -109,7 +109,7 @@ final class Footer {
         return intact && complete(bytes) ? new Footer(bytes) : null;
     }
 
-    /** Whether its parts fill it, so that whoever goes through them stays inside. */
+    /** Returns whether the parts add up to the footer's length, so that iterating over them stays in bounds. */
     private static boolean complete(ByteBuffer bytes) {
         long at = HEADER + (long) bytes.getInt(44) * STRETCH;
         while (at >= HEADER && at < bytes.limit()) {
@@ -120,7 +120,7 @@ final class Footer {
         return at == bytes.limit();
     }
 
-    /** Whether it tells of no entry of a group behind an index. */
+    /** Returns whether no group has an entry here after the given index. */
     boolean endsWithin(IntToLongFunction lastOfGroup) {
         for (int at = HEADER; at < HEADER + stretches * STRETCH; at += STRETCH) {
             long last = bytes.getLong(at + 8) + bytes.getInt(at + 4) - 1;
@@ -131,7 +131,7 @@ final class Footer {
         return true;
     }
 
-    /** What to say if it is not. */
+    /** Creates the exception for a footer that does not match its segment. */
     static LogDamagedException lie(Segment segment, Link next) {
         return new LogDamagedException(
                 segment.name(),
@@ -159,7 +159,7 @@ final class Footer {
         }
     }
 
-    /** Whether it is the one that its segment should have. */
+    /** Returns whether this footer equals the one that was computed from its segment. */
     boolean says(@Nullable ByteBuffer draft) {
         return bytes.equals(draft);
     }

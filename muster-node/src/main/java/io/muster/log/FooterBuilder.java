@@ -15,7 +15,7 @@ final class FooterBuilder {
         int at;
         long next = -1;
         long term;
-        // of the last point, as GroupIndex will set it
+        // The last point that GroupIndex will create.
         long pointIndex;
         long pointOffset;
     }
@@ -34,9 +34,9 @@ final class FooterBuilder {
     }
 
     /**
-     * Notes what a batch holds.
+     * Adds the records of a batch.
      *
-     * @return where in the payload there is no intact record; -1 if all is right
+     * @return the offset of the first damaged record in the payload, or -1
      */
     int add(int batchOffset, ByteBuffer payload) {
         int at = 0;
@@ -62,7 +62,7 @@ final class FooterBuilder {
         return -1;
     }
 
-    /** Whether there is room for more; once there was not, there is never again. */
+    /** Reserves bytes. After one failure, all later calls fail too. */
     private boolean take(int bytes) {
         left = left < bytes ? -1 : left - bytes;
         return left >= 0;
@@ -92,10 +92,10 @@ final class FooterBuilder {
     }
 
     /**
-     * All batches were added.
+     * Completes the footer after the last batch.
      *
      * @param next the link of the segment after this one
-     * @return the footer, or null if there is no room for it: then every start reads the segment
+     * @return null if the footer does not fit, in which case every start reads the segment
      */
     @Nullable
     ByteBuffer finish(Link next) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * {@link #ENTRIES_BETWEEN} entries or about {@link #BYTES_BETWEEN} bytes.
  */
 final class GroupIndex {
-    // footers hold points too: another distance is another version of them
+    // Footers store points too, so changing these distances needs a new footer version.
     private static final int ENTRIES_BETWEEN = 64;
     private static final int BYTES_BETWEEN = 16 << 10;
 
@@ -20,7 +20,7 @@ final class GroupIndex {
     private int count;
     private boolean broken = true;
 
-    /** Packs a place in a segment. */
+    /** Packs the position of a record in a segment into one number. */
     static long place(int batchOffset, int recordOffset) {
         return (long) batchOffset << 32 | recordOffset;
     }
@@ -35,7 +35,7 @@ final class GroupIndex {
         return (int) place;
     }
 
-    /** Notes where the next entry lies. */
+    /** Records the position of the next entry. */
     void add(long index, int segment, long place) {
         if (broken || farFromLast(index, segment, place)) {
             if (count == indexes.length) {
@@ -56,7 +56,7 @@ final class GroupIndex {
         return segments[last] != segment || far(index - indexes[last], fileOffset(place) - fileOffset(places[last]));
     }
 
-    /** Whether an entry so far behind the last point gets one itself. */
+    /** Returns whether an entry at this distance from the last point needs a point of its own. */
     static boolean far(long entries, long bytes) {
         return entries >= ENTRIES_BETWEEN || bytes >= BYTES_BETWEEN;
     }
@@ -66,7 +66,7 @@ final class GroupIndex {
         return (long) batchOffset(place) + recordOffset(place);
     }
 
-    /** What comes next does not stand right behind what was added last. */
+    /** Forces a point for the next entry, because it does not directly follow the last one. */
     void interrupt() {
         broken = true;
     }
@@ -79,7 +79,7 @@ final class GroupIndex {
         broken = true;
     }
 
-    /** Forgets what only leads to entries before an index; the log holds one there, or nothing any more. */
+    /** Removes the points that only lead to entries before the new first index, or all if the log is empty. */
     void startAt(long first, boolean empty) {
         int gone = empty ? count : Math.max(0, pointOf(first));
         if (gone > 0) {

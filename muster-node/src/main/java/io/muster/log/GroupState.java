@@ -17,7 +17,7 @@ import java.util.List;
  */
 public final class GroupState {
     private final TermRuns terms = new TermRuns();
-    // payloads of the few entries that say who votes: nobody could ask for them before knowing where they are
+    // Configuration entries stay in memory, because a replica needs them at its start and does not know their indexes.
     private final List<Entry> configs = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
 
@@ -70,12 +70,12 @@ public final class GroupState {
         }
     }
 
-    /** Adds the next entry; a configuration is handed over by {@link #configured} then. */
+    /** Adds the next entry. For a configuration, the caller then calls {@link #configured}. */
     void append(long index, long term) {
         terms.add(index, term);
     }
 
-    /** The entry that was appended last is a configuration. */
+    /** Records that the last appended entry is a configuration. */
     void configured(Entry config) {
         configs.add(config);
     }
@@ -119,11 +119,10 @@ public final class GroupState {
     }
 
     /**
-     * Entries of one term from before the checkpoint, without a hole. All of them come in the order in which they were
-     * written, so the last one at an index is the one that counts, and what does not continue those found so far was
-     * cut off or compacted later.
+     * Adds consecutive entries of one term from before the checkpoint. They arrive in write order, so the last one at
+     * an index wins. Entries that do not continue those found so far were later truncated or compacted.
      *
-     * @return index of the first of them that counts as far as is known now, 0 if none does
+     * @return the index of the first entry that is live as far as is known, or 0
      */
     long found(long index, int count, long term) {
         long first = Math.max(index, terms.base().index() + 1);
@@ -137,7 +136,7 @@ public final class GroupState {
         return first;
     }
 
-    /** A configuration among the entries found last; it may have been replaced or compacted since. */
+    /** Adds a configuration among the entries found last, unless it was replaced or compacted. */
     void foundConfig(Entry config) {
         boolean counts = config.index() > terms.base().index() && terms.termAt(config.index()) == config.term();
         boolean known = !configs.isEmpty() && configs.getLast().index() >= config.index();
@@ -147,7 +146,7 @@ public final class GroupState {
     }
 
     /**
-     * All entries from before the checkpoint were found, and this is the last one that it counts.
+     * Ends the entries from before the checkpoint at the last one that the checkpoint includes.
      *
      * @return whether none is missing
      */

@@ -38,7 +38,7 @@ final class Groups {
             index.truncate(from);
         }
 
-        /** Entries from before the checkpoint, the first of which lies there; false if none of them counts. */
+        /** Adds entries from before the checkpoint, given the position of the first. Returns false if none is live. */
         boolean found(long entry, int count, long term, int segment, long place) {
             long last = state.terms().lastIndex();
             long first = state.found(entry, count, term);
@@ -51,7 +51,7 @@ final class Groups {
             if (first <= last) {
                 index.truncate(first);
             }
-            index.add(first, segment, place); // before its place there is nothing of it, so a search may begin there
+            index.add(first, segment, place); // No live entry precedes this position, so a search may begin there.
             return true;
         }
 
@@ -80,7 +80,7 @@ final class Groups {
     private @Nullable Group last;
     private int lastId;
 
-    /** No group was ever written. */
+    /** Creates the state of an empty log. */
     Groups() {}
 
     /** The groups of a checkpoint, without their entries: {@link Group#found} adds them. */
@@ -110,9 +110,9 @@ final class Groups {
     }
 
     /**
-     * All entries from before the checkpoint were found.
+     * Ends the recovery of the entries from before the checkpoint.
      *
-     * @return which group lacks some that the checkpoint counts, in words; empty if none does
+     * @return a description of the groups that lack entries of the checkpoint; empty if there is none
      */
     String lacking(List<ByteBuffer> checkpoint) {
         StringBuilder text = new StringBuilder();
@@ -134,7 +134,7 @@ final class Groups {
 
     Group open(int id) {
         Group found = last;
-        if (found == null || id != lastId) { // a unit mostly holds runs of one group
+        if (found == null || id != lastId) { // Consecutive writes of a batch mostly belong to one group.
             found = groups.computeIfAbsent(id, any -> new Group(new GroupState()));
             last = found;
             lastId = id;
@@ -156,7 +156,7 @@ final class Groups {
         return new TreeSet<>(groups.keySet());
     }
 
-    /** Behind which index the log of each group begins that has a base. */
+    /** Returns the index after which each compacted group's log begins. */
     Map<Integer, Long> bases() {
         Map<Integer, Long> bases = new TreeMap<>();
         groups.forEach((id, group) -> {

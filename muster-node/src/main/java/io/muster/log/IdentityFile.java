@@ -64,13 +64,13 @@ public final class IdentityFile {
      * Opens the identity of a data directory, or makes one if the directory is new.
      *
      * @param device the data directory
-     * @param owner who wants to use it
+     * @param owner the node that opens it
      * @param blockBytes alignment of batches of a new directory; must equal that of an old one
      * @param random source of the incarnation and the log id
      * @param clock time of creation
      * @return the open identity
-     * @throws LogFailedException if the directory belongs to somebody else, or there is a log without a readable
-     *     identity: then this node may have voted and must not start as a new one
+     * @throws LogFailedException if the directory belongs to another node, or has a log without a readable identity.
+     *     This node may then have voted, and must not start as a new one
      */
     public static IdentityFile openOrCreate(
             LogDevice device, LogOwner owner, int blockBytes, RandomGenerator random, InstantSource clock) {
@@ -80,7 +80,7 @@ public final class IdentityFile {
                 found.get().demand(owner, blockBytes);
                 found.get().confirmSuccessor();
                 if (!SegmentFiles.any(device)) {
-                    // whoever made it may have failed to force its name, and a log must never be without it
+                    // An earlier run may not have synced the name, and a log must never exist without this file.
                     device.forceDirectory("");
                 }
                 return found.get();
@@ -93,7 +93,7 @@ public final class IdentityFile {
     }
 
     /**
-     * Reads whom a data directory belongs to, without a claim to it.
+     * Reads the identity of a data directory without checking its owner.
      *
      * @param device the data directory
      * @return empty if it has no identity that can be read
@@ -106,13 +106,7 @@ public final class IdentityFile {
         }
     }
 
-    /**
-     * Looks which of the two copies in the file are damaged. An update that a crash has torn leaves one, and the other
-     * one counts.
-     *
-     * @param device a data directory with an identity
-     * @return where each of them begins
-     */
+    /** Returns the offsets of the damaged slots. A crash during an update damages one, and the other then applies. */
     static List<Long> damagedSlots(LogDevice device) {
         ByteBuffer bytes = slots(device);
         return LongStream.of(0, SLOT)
@@ -130,13 +124,8 @@ public final class IdentityFile {
     }
 
     /**
-     * Gives a directory whose log was taken away a new identity for the same node of the same cluster, in one step.
-     * Nothing is left then that would remember an older cluster.
-     *
-     * @param device the data directory
-     * @param old its identity so far
-     * @param random source of the incarnation and the log id
-     * @param clock time of creation
+     * Atomically gives a directory whose log was removed a new identity, for the same node and cluster. The record of
+     * earlier clusters is discarded.
      */
     public static void renew(LogDevice device, LogIdentity old, RandomGenerator random, InstantSource clock) {
         LogOwner owner =
@@ -161,7 +150,7 @@ public final class IdentityFile {
             LogDevice device, LogOwner owner, int blockBytes, RandomGenerator random, InstantSource clock) {
         if (device.exists(NEW)) {
             device.delete(NEW);
-            // else a power loss could bring it back under the name that its successor gets
+            // Otherwise a power loss could restore the deleted file under the name of its successor.
             device.forceDirectory("");
         }
         long incarnation = random.nextLong() | 1;
@@ -203,7 +192,7 @@ public final class IdentityFile {
         try {
             return Optional.of(new IdentityFile(device, decode(bytes, at), best));
         } catch (IllegalArgumentException e) {
-            // an intact checksum over nonsense: no disk does this
+            // The checksum is intact, so the invalid content is no disk damage.
             throw new LogFailedException(NAME, at, "the identity is invalid for this version", e);
         }
     }
@@ -296,7 +285,7 @@ public final class IdentityFile {
         }
     }
 
-    /** Without an id of its own a node has that of its host, which is another one in each new container. */
+    /** A node without a configured id uses its host name, which changes with each new container. */
     private static String advice(LogOwner found, LogOwner wanted) {
         String other = "use another directory";
         return found.nodeId().equals(wanted.nodeId())
@@ -305,11 +294,7 @@ public final class IdentityFile {
                         + other;
     }
 
-    /**
-     * What the file says now.
-     *
-     * @return the identity
-     */
+    /** Returns the current identity. */
     public LogIdentity identity() {
         return identity;
     }
@@ -327,15 +312,14 @@ public final class IdentityFile {
     }
 
     /**
-     * Notes, durably and in both copies, that these data belong to another cluster from now on.
+     * Records, durably and in both slots, that the data now belongs to another cluster.
      *
-     * @param successor the new one
-     * @throws UncheckedIOException if the disk refuses; then nobody knows whether it was noted
+     * @throws UncheckedIOException on an I/O error, after which the outcome is unknown
      */
     public void succeed(LogIdentity.Successor successor) {
 
         update(identity.cleanStop(), identity.cleanBatchSeq(), successor);
-        // if the newer copy is damaged one day the node must not be found in its old cluster again
+        // Damage to the newer slot must not return the node to its old cluster.
         update(identity.cleanStop(), identity.cleanBatchSeq(), successor);
     }
 
@@ -353,8 +337,8 @@ public final class IdentityFile {
     }
 
     /**
-     * Whoever noted it may have ended before its force, or by it. Then a power loss would bring the old cluster back,
-     * or tear the other copy, which differs in several sectors.
+     * Writes the successor again, because the run that recorded it may have ended before or during its fsync. A power
+     * loss could then restore the old cluster, or tear the other slot, which differs in several sectors.
      */
     private void confirmSuccessor() {
         if (identity.successor() != null) {

@@ -31,7 +31,7 @@ record Link(
         return new Link(segmentSeq, 0, 0, 0, 0, segmentSeq, FIRST, 0);
     }
 
-    /** The same place in the chain, taken by a copy of the segment. */
+    /** Returns this link for a copy of its segment, at the same position in the chain. */
     Link copiedTo(long seq, int carried) {
         return new Link(
                 seq,

@@ -78,7 +78,7 @@ final class LocalRecord {
         return new EntryId(RecordFormat.index(source, at), RecordFormat.term(source, at));
     }
 
-    /** What a type is called, that of an entry too; its number if this version does not know it. */
+    /** Returns the name of a record or entry type, or its number if it is unknown. */
     static String nameOf(int type) {
         return switch (type) {
             case HARDSTATE -> "HARDSTATE";

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class LogCheck {
     /** The severity of a finding. */
     public enum Meaning {
-        /** The next start puts it right. */
+        /** The next start repairs it. */
         HARMLESS,
         /** Something that was durable is damaged or gone. */
         LOST,
-        /** A file of another node or a newer version, or a disk that refuses. */
+        /** A file belongs to another node or a newer version, or cannot be read. */
         BLOCKED
     }
 
@@ -44,7 +44,7 @@ public final class LogCheck {
      * A record as stored in a segment.
      *
      * @param file name below the data directory
-     * @param offset where it stands in the file
+     * @param offset its position in the file
      * @param group number of its group
      * @param kind name of its type
      * @param term its term
@@ -53,7 +53,7 @@ public final class LogCheck {
      */
     public record Entry(String file, long offset, int group, String kind, long term, long index, int bytes) {}
 
-    /** Nobody reads more, and a disk can be damaged in millions of places. */
+    /** A disk can be damaged in millions of places, and a longer report would not help. */
     private static final int FINDINGS_MAX = 1000;
 
     private final LogDevice device;
@@ -63,9 +63,9 @@ public final class LogCheck {
     private @Nullable UUID cluster;
 
     /**
-     * Knows where to log.
+     * Creates a check.
      *
-     * @param device a data directory, from which all nodes are kept out
+     * @param device a data directory that is locked against nodes
      */
     public LogCheck(LogDevice device) {
         this.device = device;
@@ -101,21 +101,19 @@ public final class LogCheck {
     }
 
     /**
-     * Behind which entries the logs of the groups begin, after {@link #run}: without a snapshot that reaches so far
-     * their state is lost.
+     * Returns the index after which each group's log begins, after {@link #run}. A group's state is lost unless a
+     * snapshot reaches that index.
      *
-     * @return index by group, of those whose log has a beginning no more; empty if the log is damaged
+     * @return the indexes of the compacted groups; empty if the log is damaged
      */
     public Map<Integer, Long> bases() {
         return new TreeMap<>(bases);
     }
 
     /**
-     * Shows the records of the log, as far as they can be read, in the order in which they were written.
+     * Passes the readable records of a locked data directory to a consumer, in write order.
      *
-     * @param device a data directory, from which all nodes are kept out
-     * @param each is given one after the other
-     * @throws LogFailedException if a file is no segment, or a newer version wrote it
+     * @throws LogFailedException if a file is not a segment, or a newer version wrote it
      */
     public static void dump(LogDevice device, Consumer<? super Entry> each) {
         dumpPayloads(device, (entry, payload) -> each.accept(entry));
@@ -150,7 +148,7 @@ public final class LogCheck {
 
             @Override
             public void damage(String file, long offset, String what) {
-                // verify tells that
+                // The verification reports damage.
             }
         };
         new LogWalk(device, records).run(0);
@@ -203,7 +201,7 @@ public final class LogCheck {
     }
 
     private void readLog(LogIdentity known) {
-        // neither a name nor a time is made here
+        // An inspection creates no segment, so the random source and the clock are unused.
         SegmentFiles files = new SegmentFiles(device, known, new SplittableRandom(0), () -> Instant.EPOCH);
         LogRecovery.Inspected log = new LogRecovery(files, known, LogOptions.SEGMENT_BYTES_MIN).inspect();
         if (!log.torn().isEmpty()) {

@@ -32,7 +32,7 @@ public final class LogFailedException extends RuntimeException {
         this.full = cause instanceof NoSpaceException;
     }
 
-    /** File systems say only the path when they deny access; our own say all of it. */
+    /** The message of a denied access is only the path, so an IOException needs its class name too. */
     private static String said(Throwable cause) {
         return cause instanceof IOException ? cause.toString() : String.valueOf(cause.getMessage());
     }

@@ -45,23 +45,13 @@ public record LogIdentity(
             givenUp = List.copyOf(givenUp);
         }
 
-        /**
-         * The same, when the log says so as well.
-         *
-         * @return complete
-         */
+        /** Returns this successor, marked as recorded in the log. */
         public Successor completed() {
             return new Successor(clusterId, madeAtMillis, true, givenUp);
         }
     }
 
-    /**
-     * Another cluster that is made of these data.
-     *
-     * @param cluster its id
-     * @param nowMillis when it is made
-     * @return not complete yet
-     */
+    /** Returns a new successor that is not complete yet. */
     public Successor succeededBy(UUID cluster, long nowMillis) {
         List<UUID> givenUp = new ArrayList<>(successor == null ? List.of() : successor.givenUp);
         if (successor == null || successor.complete) {

@@ -66,10 +66,10 @@ final class LogRecovery {
     /**
      * The valid part of the newest segment.
      *
-     * @param scan behind its last valid batch
+     * @param scan positioned after its last valid batch
      * @param opening the checkpoint that it begins with
      * @param newest the last one in it
-     * @param records how many records stand behind the opening
+     * @param records the number of records after the opening checkpoint
      */
     record End(
             ChainLink at, SegmentScan scan, boolean endsWithMark, Checkpoint opening, Checkpoint newest, int records) {}
@@ -108,7 +108,7 @@ final class LogRecovery {
      */
     record Inspected(Groups groups, String torn, int tornAt, List<Segment> illegible) {}
 
-    /** Reads all that {@link #run} reads, and throws what it would throw, but goes on nowhere and changes nothing. */
+    /** Reads and fails as {@link #run} does, but changes nothing. */
     Inspected inspect() {
         List<Segment> found = files.inventory();
         if (found.isEmpty()) {
@@ -175,7 +175,7 @@ final class LogRecovery {
         }
     }
 
-    /** Where the log ends: in the newest segment that was begun in full. */
+    /** Finds the end of the log, in the newest segment with a complete link and checkpoint. */
     private End endOf(List<Segment> found, Window window) {
         for (int i = found.size() - 1; i >= 0; i--) {
             ChainLink at = linkOf(found.get(i), window);
@@ -211,7 +211,7 @@ final class LogRecovery {
         }
     }
 
-    /** Null if not even its first checkpoint is complete: then the write that began the segment was torn. */
+    /** Scans a segment. Returns null if its first checkpoint is incomplete, because its first write was torn. */
     private @Nullable End survey(ChainLink at, List<Segment> found, Window window) {
         SegmentScan scan = at.scan(window);
         Checkpoint.Assembly checkpoints = new Checkpoint.Assembly();
@@ -231,7 +231,7 @@ final class LogRecovery {
         return opening == null || newest == null ? null : new End(at, scan, endsWithMark, opening, newest, records);
     }
 
-    /** Stops if a batch that is not there was durable once. */
+    /** Throws if a missing batch is proven to have been durable. */
     private void demandUnproven(Segment segment, SegmentScan scan, List<Segment> found, Window window) {
         long proven = Math.max(identity.cleanBatchSeq(), scan.claimToTheEnd());
         for (Segment other : found) {
@@ -249,7 +249,7 @@ final class LogRecovery {
         }
     }
 
-    /** The way back from the newest segment, as far as there is one. */
+    /** Follows the links back from the newest segment until one is missing. */
     private Deque<ChainLink> chain(List<Segment> found, ChainLink newest, Window window) {
         TreeMap<Long, Segment> bySeq = new TreeMap<>();
         found.forEach(segment -> bySeq.put(segment.seq(), segment));
@@ -319,7 +319,7 @@ final class LogRecovery {
         return recovered;
     }
 
-    /** Takes what the footer of a segment says; false if all of the segment has to be read. */
+    /** Recovers a segment from its footer. Returns false if the whole segment must be read. */
     private boolean glanceAt(Segment segment, Link next, Replay replay, Window glance) {
         look(glance, segment);
         Footer footer = Footer.read(segment, next, glance);
@@ -336,7 +336,7 @@ final class LogRecovery {
         }
     }
 
-    /** Reads a segment, and demands that its footer tells of what is in it. */
+    /** Reads a segment, and checks that its footer matches its content. */
     private void verify(ChainLink at, Link next, Way way, Replay replay, Window window) {
         Segment segment = at.segment();
         FooterBuilder draft = new FooterBuilder(segment.header());
@@ -357,7 +357,6 @@ final class LogRecovery {
 
     /** Receives each batch; the payload is valid until the next call. */
     private interface Batches {
-        /** What was read. */
         void batch(Batch batch, int offset, ByteBuffer payload);
     }
 
@@ -382,7 +381,7 @@ final class LogRecovery {
         boolean clean = identity.cleanStop() && end.endsWithMark && last == identity.cleanBatchSeq();
         look(window, segment);
         if (clean && opened.getLast().size() == segment.header().bytes() && end.scan.restIsZero()) {
-            // nothing, not even torn bytes, stands behind its end
+            // The rest of the segment is empty, without even torn bytes.
             return new BatchWriter(
                     new BatchWriter.Tail(
                             segment.header(),

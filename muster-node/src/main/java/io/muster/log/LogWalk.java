@@ -17,10 +17,10 @@ final class LogWalk {
 
     /** Receives the batches and damaged regions. */
     interface Visitor {
-        /** An intact batch; its payload is gone after the call. */
+        /** Receives an intact batch, whose payload is valid only during the call. */
         void batch(Segment segment, int offset, ByteBuffer payload);
 
-        /** A place where something durable should be. */
+        /** Receives a position at which durable data is damaged or missing. */
         void damage(String file, long offset, String what);
     }
 
@@ -28,7 +28,7 @@ final class LogWalk {
      * A segment that belongs to the log.
      *
      * @param linked null if its link is damaged
-     * @param last number of the last batch that must be in it, as far as others say so
+     * @param last the number of the last batch that it is proven to contain
      */
     private record Part(Segment segment, SegmentScan.@Nullable Linked linked, long last) {}
 
@@ -41,10 +41,10 @@ final class LogWalk {
     }
 
     /**
-     * Meets everything.
+     * Visits all batches and damaged regions.
      *
      * @param proven number of the last batch that is known to have been durable
-     * @throws LogFailedException if a file is no segment, or a newer version wrote it
+     * @throws LogFailedException if a file is not a segment, or a newer version wrote it
      */
     void run(long proven) {
         Window window = null;
@@ -72,14 +72,14 @@ final class LogWalk {
         return found;
     }
 
-    /** The log as its links tell it; where one is damaged, the next older file is taken for what comes before. */
+    /** Orders the segments by their links. After a damaged link, the next older file counts as the predecessor. */
     private Deque<Part> parts(long proven) {
         Deque<Part> parts = new ArrayDeque<>();
         long newest = Long.MAX_VALUE;
         long oldest = 0;
         long last = proven;
         for (Segment segment : segments().reversed()) {
-            // what is newer was copied, and what is older waits to be used again
+            // Newer files were replaced by copies, and older ones wait for reuse.
             Part part = segment.seq() > newest || segment.seq() < oldest ? null : part(segment, last);
             if (part != null) {
                 parts.addFirst(part);
@@ -92,7 +92,7 @@ final class LogWalk {
         return parts;
     }
 
-    /** Null for a segment that was made ahead of time, and in which nothing stands yet. */
+    /** Returns null for a preallocated segment that is still empty. */
     private @Nullable Part part(Segment segment, long last) {
         try (LogDevice.File file = device.open(segment.name())) {
             Window window = new Window(file, LINK_AHEAD);

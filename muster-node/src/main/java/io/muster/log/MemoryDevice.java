@@ -24,7 +24,7 @@ public final class MemoryDevice implements LogDevice {
 
     private final TreeMap<String, Content> files = new TreeMap<>();
 
-    /** No files. */
+    /** Creates an empty device. */
     public MemoryDevice() {}
 
     @Override
@@ -127,7 +127,7 @@ public final class MemoryDevice implements LogDevice {
 
         @Override
         public void close() {
-            // there is nothing to give back
+            // There is no resource to release.
         }
     }
 }

@@ -18,10 +18,10 @@ import java.util.TreeSet;
 public final class MemoryLog implements LogStore {
     private static final class Group {
         private final GroupState state = new GroupState();
-        // those behind the base, in order
+        // The entries after the base, in order.
         private final List<Entry> entries = new ArrayList<>();
 
-        /** Where an entry stands in the list if the log holds it. */
+        /** Returns the list position of an entry that the log holds. */
         private int placeOf(long index) {
             return (int) (index - 1 - state.terms().base().index());
         }
@@ -47,7 +47,7 @@ public final class MemoryLog implements LogStore {
     private final TreeMap<Integer, Group> groups = new TreeMap<>();
     private volatile LogStats stats = LogStats.ZERO;
     private boolean closed;
-    // false from a write that broke a rule on
+    // False after a write has violated an invariant.
     private boolean sound = true;
 
     /** An empty log. */
@@ -138,7 +138,7 @@ public final class MemoryLog implements LogStore {
 
     @Override
     public void prepare() {
-        // there is always room
+        // A log in memory has no segments to prepare.
     }
 
     @Override

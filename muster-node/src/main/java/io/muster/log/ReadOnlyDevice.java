@@ -11,20 +11,12 @@ import java.util.List;
 public final class ReadOnlyDevice implements LogDevice {
     private final LogDevice files;
 
-    /**
-     * Looks at a directory.
-     *
-     * @param directory one that exists
-     */
+    /** Creates a view of an existing directory. */
     public ReadOnlyDevice(Path directory) {
         this(FileDevice.reading(directory));
     }
 
-    /**
-     * Looks at the files of any device.
-     *
-     * @param files never written through this one
-     */
+    /** Creates a view of another device. */
     public ReadOnlyDevice(LogDevice files) {
         this.files = files;
     }
@@ -55,12 +47,12 @@ public final class ReadOnlyDevice implements LogDevice {
 
     @Override
     public void delete(String name) {
-        // an unfinished file, which nobody reads either
+        // Only unfinished files are deleted, and those are never read.
     }
 
     @Override
     public void forceDirectory(String directory) {
-        // whoever goes on with these files does it
+        // The next node that opens these files syncs them.
     }
 
     @Override

@@ -17,11 +17,11 @@ final class Replay {
     private final Checkpoint start;
     private final String missing;
     private final Groups groups;
-    // newest ones from before the checkpoint, which must say the same
+    // The newest hard states before the checkpoint, which must match it.
     private final TreeMap<Integer, HardState> hardStates = new TreeMap<>();
     private String file;
     private int segment;
-    // what the checkpoint must say whose parts are coming
+    // The expected content of the checkpoint that is being read.
     private List<ByteBuffer> expected = List.of();
 
     /**
@@ -83,9 +83,8 @@ final class Replay {
     }
 
     /**
-     * Whether all entries of a segment are known to be committed. What is not may still be counted upon by a leader, so
-     * this node must not say that it holds it before it has read it. Nobody counts upon those of a group that was
-     * forgotten.
+     * Returns whether all entries of a segment are known to be committed. A leader may still count this node's copy of
+     * an uncommitted entry, so the node must read it before reporting it. Entries of removed groups do not matter.
      */
     boolean settled(Footer footer) {
         return footer.endsWithin(id -> {
@@ -94,7 +93,7 @@ final class Replay {
         });
     }
 
-    /** All batches of a segment from before the checkpoint, as its footer tells them. */
+    /** Adds the entries of a segment from before the checkpoint, from its footer. */
     void gather(Footer footer) {
         footer.each((id, index, count, term, place) -> {
             Groups.Group group = groups.find(id);
@@ -112,7 +111,7 @@ final class Replay {
         });
     }
 
-    /** The checkpoint is reached: everything that it counts must have been found. */
+    /** Checks at the checkpoint that all entries which it includes were found. */
     private void settle(Batch batch, int offset) {
         String lacking = groups.lacking(start.parts());
         if (!lacking.isEmpty() && !missing.isEmpty()) {
@@ -152,8 +151,8 @@ final class Replay {
     }
 
     /**
-     * A record from before the checkpoint, which knows what it has led to: only where entries lie is still to be seen.
-     * A group that the checkpoint does not know was forgotten before it.
+     * Reads a record from before the checkpoint. The checkpoint has its effect, so only the positions of entries are
+     * needed. A group that the checkpoint lacks was removed before it.
      */
     private void gather(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);
@@ -181,7 +180,7 @@ final class Replay {
         }
     }
 
-    /** A record from after the checkpoint does what it did when it was written. */
+    /** Applies a record from after the checkpoint. */
     private void follow(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);
         switch (type) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * footer on an intact segment, which startup may have trusted.
  */
 final class Sealer {
-    /** How much of the segments of earlier runs is read in a turn. */
+    /** The number of bytes of earlier runs' segments that one call verifies. */
     static final int SLICE = 16 << 20;
 
     private static final int READ_AHEAD = 1 << 20;
@@ -45,7 +45,7 @@ final class Sealer {
     private final Queue<Finished> fresh = new ConcurrentLinkedQueue<>();
     private volatile long oldest;
     private volatile boolean closed;
-    // from here on only the background thread
+    // Only the background thread uses the following fields.
     private final Queue<Finished> earlier;
     private @Nullable Reading open;
     private @Nullable Window window;
@@ -56,12 +56,12 @@ final class Sealer {
         this.earlier = new ArrayDeque<>(earlier);
     }
 
-    /** The log goes on in another segment. */
+    /** Queues a segment that the log has just finished. */
     void finished(Segment segment, Link next) {
         fresh.add(new Finished(segment, next));
     }
 
-    /** The log begins with this segment now: what stands in older ones is nobody's business any more. */
+    /** Records the new first segment of the log. Older ones need no verification. */
     void leave(long firstSeq) {
         oldest = firstSeq;
     }
@@ -71,9 +71,9 @@ final class Sealer {
     }
 
     /**
-     * Reads on.
+     * Continues the verification.
      *
-     * @throws LogDamagedException if something is not as it was written, once for each segment
+     * @throws LogDamagedException if a segment is damaged, once for each segment
      */
     void turn() {
         if (closed) {
@@ -85,13 +85,13 @@ final class Sealer {
         }
         Finished waiting = open == null ? earlier.poll() : null;
         Reading reading = waiting == null ? open : new Reading(waiting);
-        open = null; // also if it ends badly
+        open = null; // Cleared first, in case the read throws.
         if (reading != null && !read(reading, SLICE)) {
             open = reading;
         }
     }
 
-    /** Reads some more of a segment; true if that was all of it. */
+    /** Verifies the next slice of a segment, and returns true at its end. */
     private boolean read(Reading reading, int slice) {
         Segment segment = reading.what.segment;
         long batch = 0;
@@ -148,7 +148,7 @@ final class Sealer {
         ByteBuffer draft = reading.draft.finish(reading.what.next);
         Footer present = draft == null ? null : Footer.read(segment, reading.what.next, bytes);
         if (draft == null || hasLeft(segment) || file.size() < segment.header().bytes()) {
-            return; // none fits, or the end of the file is gone, where nothing stood
+            return; // The footer does not fit, or the unused end of the file is missing.
         }
         if (present == null) {
             write(segment, file, draft);
@@ -159,7 +159,7 @@ final class Sealer {
         }
     }
 
-    /** Not forced: a footer that a power loss takes was never needed. */
+    /** Writes a footer without an fsync, because a lost footer only costs time. */
     private void write(Segment segment, LogDevice.File file, ByteBuffer footer) {
         latch.check();
         try {
@@ -169,12 +169,12 @@ final class Sealer {
         }
     }
 
-    /** Whether the file of a segment may be in other use, or in that of the next run. */
+    /** Returns whether a segment's file may have been recycled, or opened by the next run. */
     private boolean hasLeft(Segment segment) {
         return closed || segment.seq() < oldest;
     }
 
-    /** True if there is nothing more to read, since the segment has left the log meanwhile. */
+    /** Handles damage. Returns true if the segment has left the log meanwhile, so that nothing remains to be read. */
     private boolean wrong(Segment segment, LogDamagedException damage) {
         if (hasLeft(segment)) {
             return true;
@@ -183,7 +183,7 @@ final class Sealer {
         throw damage;
     }
 
-    /** Takes the footer away, for good: every start reads all of the segment then. May be called by any thread. */
+    /** Removes a footer durably, so that every start reads the whole segment. Any thread may call this. */
     void distrust(Segment segment) {
         SegmentHeader header = segment.header();
         int at = header.limit();

@@ -38,8 +38,8 @@ final class SegmentFiles {
     }
 
     /**
-     * A name that no other file ever had. A power loss may keep the rename of a segment and forget what was done to an
-     * earlier file of the same temporary name: then that one, empty, would be the segment.
+     * Returns a unique temporary name. A power loss may keep a rename and lose earlier changes under the same name,
+     * which would turn an earlier, empty file into the segment.
      */
     private static String tempOf(SegmentHeader header) {
         return String.format("%s/%016x-%016x.tmp", DIRECTORY, header.segmentSeq(), header.salt());
@@ -67,16 +67,13 @@ final class SegmentFiles {
         return temp(header, temp -> device.create(temp, header.bytes()));
     }
 
-    /**
-     * Takes the name from a segment that nobody needs any more, for good: a power loss must not bring it back once its
-     * file is overwritten.
-     */
+    /** Renames an unneeded segment durably, so that a power loss cannot restore its name after it is overwritten. */
     void retire(Segment old, SegmentHeader next) {
         device.rename(old.name(), tempOf(next));
         device.forceDirectory(DIRECTORY);
     }
 
-    /** What {@link #createTemp} does, in the file that {@link #retire} has left: that takes no room from anybody. */
+    /** Like {@link #createTemp}, but reuses the file from {@link #retire}, which needs no further disk space. */
     LogDevice.File reuseTemp(SegmentHeader header) {
         return temp(header, temp -> {
             LogDevice.File file = device.open(temp);
@@ -106,7 +103,7 @@ final class SegmentFiles {
                 throw e;
             }
         } catch (UncheckedIOException e) {
-            // a full disk: give back what was taken, and let it be tried again
+            // The disk is full. Release the space, so that the caller can retry.
             try {
                 if (device.exists(temp)) {
                     device.delete(temp);
@@ -134,7 +131,7 @@ final class SegmentFiles {
         device.forceDirectory("");
     }
 
-    /** Deletes a segment that nobody needs any more; if a power loss brings it back, the next start deletes it. */
+    /** Deletes an unneeded segment. If a power loss restores it, the next start deletes it again. */
     void discard(Segment old) {
         device.delete(old.name());
     }
@@ -148,7 +145,7 @@ final class SegmentFiles {
         }
     }
 
-    /** Throws away what was never finished. */
+    /** Deletes unfinished segments. */
     void deleteTemps() {
         boolean any = false;
         for (String name : device.list(DIRECTORY)) {
@@ -192,7 +189,7 @@ final class SegmentFiles {
     }
 
     /**
-     * The header of a segment, whoever it belongs to.
+     * Reads the header of a segment without checking its owner.
      *
      * @throws LogDamagedException if it is damaged
      * @throws LogFailedException if a newer version wrote it

@@ -36,7 +36,7 @@ record SegmentHeader(
     static final int BYTES = 4096;
 
     private static final int COPY = 2048;
-    // the room for a footer: a 64th of the file, and something in small ones too
+    // A footer may take a 64th of the file, but at least this many bytes.
     private static final int FOOTER_MIN = 2048;
     private static final int FOOTER_SHARE = 64;
     private static final int LENGTH = 128;
@@ -48,12 +48,12 @@ record SegmentHeader(
         return blockBytes * segmentBlocks;
     }
 
-    /** Where the batches end at the latest, and the place of the {@link Footer}. */
+    /** Returns the offset of the {@link Footer}, which is also the limit for batches. */
     int limit() {
         return limit(bytes());
     }
 
-    /** The same for a file of this size. */
+    /** Returns the offset of the footer in a file of this size. */
     static int limit(int bytes) {
         return bytes - Math.max(FOOTER_MIN, bytes / FOOTER_SHARE & -FOOTER_MIN);
     }

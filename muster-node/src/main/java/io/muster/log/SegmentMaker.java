@@ -26,8 +26,8 @@ final class SegmentMaker {
     }
 
     /**
-     * Copies what counts of the newest segment. Batches keep their numbers and places, so that what is known about
-     * places holds for the copy; its LINK and headers say that all of them are durable.
+     * Copies the valid part of the newest segment. Batches keep their numbers and offsets, so the index stays valid.
+     * The LINK and the headers of the copy declare all of them durable.
      */
     BatchWriter copyOf(LogRecovery.End end, Window window) {
         Link link = end.at().link().copiedTo(header.segmentSeq(), end.records());

@@ -53,9 +53,9 @@ final class SegmentPool {
     }
 
     /**
-     * The next segment, made now if nobody did before; its name is durable.
+     * Returns the next segment, and creates it if none is prepared. Its name is durable.
      *
-     * @throws LogFullException if there is no room for it; it may be asked for again
+     * @throws LogFullException if the disk is full; the call can be retried
      */
     Segment take() {
         lock.lock();
@@ -84,7 +84,7 @@ final class SegmentPool {
         }
     }
 
-    /** The log stands still without it. That can be borne until there is space, and no other refusal can. */
+    /** Creates a segment that the log is waiting for. A full disk can be retried, and any other error is permanent. */
     private Segment makeNow() {
         try {
             return make();
@@ -95,7 +95,9 @@ final class SegmentPool {
         }
     }
 
-    /** A failure to get space may be tried again; one to force or to name may not: what is durable is unknown then. */
+    /**
+     * A failed allocation can be retried. A failed fsync or rename cannot, because the durable state is then unknown.
+     */
     private Segment make() {
         SegmentHeader header = files.newHeader(nextSeq, segmentBytes);
         Segment spare = old.peek();

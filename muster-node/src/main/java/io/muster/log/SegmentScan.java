@@ -29,7 +29,7 @@ final class SegmentScan {
     /**
      * Reads the LINK batch of a segment.
      *
-     * @return null if it is not valid: then the segment was never activated, or its first block rotted
+     * @return null if it is not valid, because the segment was never activated or its first block is damaged
      */
     static @Nullable Linked linkOf(Segment segment, Window window) {
         Batch batch = batchAt(segment, window, SegmentHeader.BYTES);
@@ -66,7 +66,7 @@ final class SegmentScan {
     /**
      * Goes to the next batch.
      *
-     * @return its header, or null if what stands there is no valid batch with the expected number
+     * @return its header, or null if there is no valid batch with the expected number
      */
     @Nullable
     Batch next() {
@@ -86,7 +86,7 @@ final class SegmentScan {
     /**
      * Goes to the next batch, which was durable.
      *
-     * @param otherwise what it means if it is not valid
+     * @param otherwise the description of the damage if it is not valid
      * @return its header
      * @throws LogDamagedException if it is not valid
      */
@@ -99,7 +99,7 @@ final class SegmentScan {
         return batch;
     }
 
-    /** The last batch was read: stops if the segment after this one says that another one was. */
+    /** Throws unless the batch that was read last is the one that the next segment's link names. */
     void demandEnd(Link next) {
         boolean ends =
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
@@ -113,8 +113,7 @@ final class SegmentScan {
     }
 
     /**
-     * Leaves behind what is damaged: goes to the next intact batch, wherever it stands. For those who want to see what
-     * is left; nothing may be built on it.
+     * Skips a damaged region up to the next intact batch. This is for diagnostics; no state may be built from it.
      *
      * @return its header, or null if none follows
      */
@@ -143,12 +142,12 @@ final class SegmentScan {
         return batchOffset;
     }
 
-    /** Offset behind the last valid batch. */
+    /** Returns the offset after the last valid batch. */
     int offset() {
         return offset;
     }
 
-    /** Number of the batch that should stand at {@link #offset}. */
+    /** Returns the number of the batch that is expected at {@link #offset}. */
     long nextSeq() {
         return nextSeq;
     }
@@ -163,7 +162,7 @@ final class SegmentScan {
         return Math.max(claim, claimFrom(segment, window, offset));
     }
 
-    /** Whether nothing was ever written behind the last valid batch. */
+    /** Returns whether nothing was ever written after the last valid batch. */
     boolean restIsZero() {
         int block = segment.header().blockBytes();
         ByteBuffer zeros = ByteBuffer.allocate(block);

@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
  * split at a batch boundary, and the old segment is fsynced before the next is started.
  */
 public final class SegmentedLog implements LogStore {
-    /** Which part of a segment is kept for the time when there is no room for the next one. */
+    /** One part in this many of a segment is reserved for the time when the disk has no space for the next one. */
     private static final int RESERVE = 4;
 
     private final IdentityFile identity;
@@ -44,9 +44,9 @@ public final class SegmentedLog implements LogStore {
     private final EntryReader reader;
     private LogDevice.File file;
     private boolean closed;
-    // oldest segment with an entry that the newest checkpoint counts
+    // The oldest segment with an entry that the newest checkpoint includes.
     private int neededFrom;
-    // where a unit goes on that a full disk has interrupted
+    // The position at which a write batch resumes after a full disk.
     private int writesDone;
     private int entriesDone;
 
@@ -83,7 +83,7 @@ public final class SegmentedLog implements LogStore {
      * @param clock time of creation of new segments
      * @return the log, ready to be written
      * @throws LogDamagedException if acknowledged data is damaged
-     * @throws LogFailedException if the disk refuses, or a file is not ours or of a newer version
+     * @throws LogFailedException on an I/O error, or if a file belongs to another log or a newer version
      */
     public static SegmentedLog open(
             LogDevice device, IdentityFile identity, LogOptions options, RandomGenerator random, InstantSource clock) {
@@ -160,7 +160,7 @@ public final class SegmentedLog implements LogStore {
         } catch (UncheckedIOException e) {
             throw latch.trip(writer.name(), writer.endOffset(), "write failed", e);
         } catch (RuntimeException e) {
-            // what is in memory and what is on disk have parted: nothing may be built on either
+            // Memory and disk now differ, so neither can be trusted.
             latch.trip(writer.name(), writer.endOffset(), "a write was aborted", e);
             throw e;
         }
@@ -169,7 +169,7 @@ public final class SegmentedLog implements LogStore {
         publish();
     }
 
-    // Room is made before the state changes: a roll writes the states as of the records before it.
+    // Reserves space before changing the state, because a roll's checkpoint must reflect only earlier records.
     private void encode(Write write) {
         int id = write.group();
         switch (write) {
@@ -236,7 +236,7 @@ public final class SegmentedLog implements LogStore {
         return writer.record(bytes);
     }
 
-    /** Size of a unit in its segment, at most. */
+    /** Checks the sizes of a write batch, and returns an upper bound of its size in a segment. */
     private long demandSizes(List<Write> unit) {
         long bytes = 0;
         for (int i = 0; i < unit.size(); i++) {
@@ -317,7 +317,7 @@ public final class SegmentedLog implements LogStore {
         rolls++;
     }
 
-    /** Writes down the states of all groups, and which segments are needed no more once that is durable. */
+    /** Writes the states of all groups, and records which segments can be recycled once that is durable. */
     private void checkpoint(List<ByteBuffer> states) {
         writer.checkpoint(states);
         neededFrom = groups.oldestSegment(chain.last());
@@ -359,7 +359,7 @@ public final class SegmentedLog implements LogStore {
         } catch (UncheckedIOException e) {
             throw latch.trip(writer.name(), writer.endOffset(), "fsync failed", e);
         }
-        // the newest checkpoint is durable now: from here on no recovery asks for anything older
+        // The newest checkpoint is durable now, so no recovery needs older segments.
         if (neededFrom > chain.first()) {
             reader.leave(neededFrom);
             sealer.leave(chain.segment(neededFrom).seq());
@@ -414,7 +414,7 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /** The next start must find it as well, whatever it would not have read. */
+    /** Fails the log, and makes the next start read this segment, so that it finds the damage too. */
     private LogFailedException unreadable(long offset, String what, RuntimeException cause) {
         Segment segment = reader.segment();
         LogFailedException failure = latch.trip(segment.name(), offset, what, cause);
@@ -468,7 +468,7 @@ public final class SegmentedLog implements LogStore {
                 identity.runEnded(writer.batchSeq());
             }
         } catch (LogFullException unproven) {
-            // not even the mark has room: the next start looks at the last batch itself
+            // There is no space for the mark, so the next start validates the last batch itself.
         } catch (UncheckedIOException e) {
             throw latch.trip(IdentityFile.NAME, 0, "cannot record the clean stop", e);
         } finally {

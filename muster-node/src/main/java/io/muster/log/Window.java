@@ -12,11 +12,11 @@ final class Window {
 
     Window(LogDevice.File file, int readAhead) {
         this.readAhead = readAhead;
-        this.buffer = ByteBuffer.allocateDirect(0); // small logs, as tests have them, need little
+        this.buffer = ByteBuffer.allocateDirect(0); // The buffer starts small, because many logs are.
         this.file = file;
     }
 
-    /** Looks at a file from now on, and at what it holds now. */
+    /** Switches to a file, and discards the buffered bytes. */
     void reset(LogDevice.File next) {
         file = next;
         filled = 0;
@@ -37,14 +37,14 @@ final class Window {
     }
 
     private void load(long offset, int bytes) {
-        // never more than there is: what a header on a damaged disk announces must not cost memory
+        // The file size is the limit, so that a damaged header cannot cause a large allocation.
         int wanted = (int) Math.min(Math.max(bytes, readAhead), Math.max(0, file.size() - offset));
         if (wanted > buffer.capacity()) {
             buffer = ByteBuffer.allocateDirect(wanted);
         }
         buffer.clear().limit(wanted);
         start = offset;
-        filled = 0; // if the disk refuses
+        filled = 0; // Cleared first, in case the read throws.
         filled = file.read(offset, buffer);
         buffer.clear();
     }

@@ -88,10 +88,10 @@ public final class HeldSnapshots {
     }
 
     private final Predicate<String> delete;
-    /** Held while snapshots come and go, also while that is made durable; never while content is on its way. */
+    /** Held while snapshots are added or deleted, including their fsync, but never while content is transferred. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Newest first. The lists never change: another one takes their place, under the lock. */
+    /** Newest first. The lists are immutable, and are replaced under the lock. */
     private final Map<Integer, List<Held>> snapshots = new ConcurrentHashMap<>();
 
     /**
@@ -114,7 +114,7 @@ public final class HeldSnapshots {
         try {
             List<Held> all = new ArrayList<>(of(held.group));
             all.removeIf(other -> other.name.equals(held.name));
-            // before another one of the same entry, which it was taken to replace
+            // It must precede an older snapshot of the same entry, which it replaces.
             all.add(0, held);
             all.sort(NEWEST_FIRST);
             snapshots.put(held.group, List.copyOf(all));

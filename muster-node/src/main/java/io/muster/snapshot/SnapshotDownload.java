@@ -29,10 +29,10 @@ public final class SnapshotDownload {
      * @param patienceNanos the silence after which chunks count as lost; longer than a chunk may take
      */
     public record Pace(int pieceBytes, int window, long bytesPerSecond, long patienceNanos) {
-        /** Pieces of 1 MiB, 4 on their way, 64 MiB a second, asked for again after 5 s of silence. */
+        /** Chunks of 1 MiB, four in flight, 64 MiB a second, and a retry after 5 s of silence. */
         public static final Pace DEFAULT = new Pace(1 << 20, 4, 64 << 20, 5_000_000_000L);
 
-        /** Checks that it goes at all. */
+        /** Checks that all values are positive. */
         public Pace {
             if (pieceBytes < 1 || window < 1 || bytesPerSecond < 1 || patienceNanos < 1) {
                 throw new IllegalArgumentException(
@@ -42,20 +42,14 @@ public final class SnapshotDownload {
         }
 
         /**
-         * After what time somebody is judged who can be replaced: the time of patience, or that for two pieces if they
-         * are asked for more rarely.
-         *
-         * @return nanoseconds
+         * Returns the period over which the speed of a replaceable source is judged: the retry timeout, or the time for
+         * two chunks if that is longer.
          */
         public long trialNanos() {
             return Math.max(patienceNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
         }
 
-        /**
-         * What has to come in that time: a window, or half of what is asked for if that is less.
-         *
-         * @return bytes
-         */
+        /** Returns the least that a source must send in that period: a window, or half the requested rate. */
         public long trialBytes() {
             return (long) Math.min((double) window * pieceBytes, bytesPerSecond * (trialNanos() / 2e9));
         }
@@ -70,7 +64,7 @@ public final class SnapshotDownload {
     public record Ask(long offset, int bytes) {}
 
     private final Pace pace;
-    /** Pieces that wait for one before them. */
+    /** Chunks that wait for an earlier one. */
     private final TreeMap<Long, Payload> arrived = new TreeMap<>();
 
     private @Nullable SnapshotContent content;
@@ -81,12 +75,10 @@ public final class SnapshotDownload {
     private long mayAskAt;
 
     /**
-     * Begins, or goes on.
+     * Starts or resumes a download.
      *
-     * @param pace how fast
-     * @param from how much is there already
-     * @param content what that is the beginning of; null if the first answer is to tell
-     * @param nowNanos the time
+     * @param from the number of bytes that are already stored
+     * @param content the content that those bytes belong to, or null to take it from the first response
      */
     public SnapshotDownload(Pace pace, long from, @Nullable SnapshotContent content, long nowNanos) {
         this.pace = pace;
@@ -98,21 +90,12 @@ public final class SnapshotDownload {
         this.mayAskAt = nowNanos;
     }
 
-    /**
-     * What is fetched.
-     *
-     * @return null before the first answer
-     */
+    /** Returns the content that is fetched, or null before the first response. */
     public @Nullable SnapshotContent content() {
         return content;
     }
 
-    /**
-     * What to ask for now. To be called until there is nothing.
-     *
-     * @param nowNanos the time
-     * @return null if nothing is to be asked before {@link #askAt}
-     */
+    /** Returns the next request, or null if none is due before {@link #askAt}. Call it until it returns null. */
     public @Nullable Ask ask(long nowNanos) {
         if (nowNanos - triedAt >= pace.patienceNanos) {
             again(nowNanos);
@@ -123,14 +106,14 @@ public final class SnapshotDownload {
         Ask ask = new Ask(asked, pieceAt(asked));
         askNextAt(asked + ask.bytes);
         long cost = ask.bytes * 1_000_000_000L / pace.bytesPerSecond;
-        // who comes late catches up with one piece, and not with all that was not asked for while nobody could
+        // A late caller gets credit for at most one chunk, so that a pause causes no burst.
         mayAskAt = nowNanos - mayAskAt > cost ? nowNanos : mayAskAt + cost;
         return ask;
     }
 
     private boolean mayAsk() {
         if (content == null) {
-            return asked == taken; // the first answer tells how much there is
+            return asked == taken; // The first response gives the length.
         }
         return asked < content.bytes() && asked < taken + windowBytes();
     }
@@ -143,7 +126,7 @@ public final class SnapshotDownload {
         return content == null ? pace.pieceBytes : (int) Math.min(pace.pieceBytes, content.bytes() - offset);
     }
 
-    /** Goes on asking there, or behind what has arrived already. */
+    /** Continues the requests at an offset, skipping chunks that have already arrived. */
     private void askNextAt(long offset) {
         asked = offset;
         for (Payload next = arrived.get(asked); next != null; next = arrived.get(asked)) {
@@ -151,43 +134,26 @@ public final class SnapshotDownload {
         }
     }
 
-    /**
-     * When {@link #ask} is worth another call, if no piece comes before.
-     *
-     * @return the time
-     */
+    /** Returns when to call {@link #ask} again, unless a chunk arrives earlier. */
     public long askAt() {
         return mayAsk() ? mayAskAt : triedAt + pace.patienceNanos;
     }
 
-    /**
-     * Whatever was on its way is lost: the connection is a new one, or another node is asked from now on.
-     *
-     * @param nowNanos the time
-     */
+    /** Treats all chunks in flight as lost, after a new connection or a change of the source. */
     public void again(long nowNanos) {
         triedAt = nowNanos;
         askNextAt(taken);
     }
 
-    /**
-     * How long nothing has come.
-     *
-     * @param nowNanos the time
-     * @return nanoseconds
-     */
+    /** Returns the nanoseconds since the last chunk. */
     public long silence(long nowNanos) {
         return nowNanos - heardAt;
     }
 
     /**
-     * A piece has come.
+     * Accepts a chunk.
      *
-     * @param whole what it is a piece of
-     * @param offset where it begins
-     * @param piece its bytes
-     * @param nowNanos the time
-     * @return false if it belongs to other content than the pieces so far: this download cannot go on
+     * @return false if it belongs to other content than the earlier chunks, so that the download cannot continue
      */
     public boolean received(SnapshotContent whole, long offset, Payload piece, long nowNanos) {
         if (content == null && whole.bytes() >= taken) {
@@ -211,11 +177,7 @@ public final class SnapshotDownload {
         return true;
     }
 
-    /**
-     * The next bytes in order. They are no longer kept here.
-     *
-     * @return null if they have not come yet
-     */
+    /** Removes and returns the next chunk in order, or returns null if it has not arrived. */
     public @Nullable Payload take() {
         Payload next = arrived.remove(taken);
         if (next != null) {
@@ -225,20 +187,12 @@ public final class SnapshotDownload {
         return next;
     }
 
-    /**
-     * How much was taken.
-     *
-     * @return bytes from the beginning, also those of earlier tries
-     */
+    /** Returns the number of bytes taken, including those of earlier attempts. */
     public long taken() {
         return taken;
     }
 
-    /**
-     * Whether everything was taken.
-     *
-     * @return true at the end
-     */
+    /** Returns whether all bytes were taken. */
     public boolean whole() {
         return content != null && taken == content.bytes();
     }

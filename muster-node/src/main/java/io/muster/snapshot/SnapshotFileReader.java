@@ -17,9 +17,9 @@ final class SnapshotFileReader extends SnapshotReader {
     private final List<Long> offsets = new ArrayList<>();
 
     /**
-     * Takes over an open file and what was lent; {@link #close} closes the one and gives back the other.
+     * Takes ownership of an open file and a pinned snapshot; {@link #close} releases both.
      *
-     * @param onDamage sees to it that the next start knows of it
+     * @param onDamage records damage for the next start
      */
     SnapshotFileReader(
             HeldSnapshots snapshots,

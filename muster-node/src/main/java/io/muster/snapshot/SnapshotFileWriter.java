@@ -45,11 +45,11 @@ final class SnapshotFileWriter extends SnapshotWriter {
         file.write(0, header.encode());
     }
 
-    /** Takes up an existing file; false if it cannot be the beginning of this snapshot. */
+    /** Resumes an existing file. Returns false if it is not a prefix of this snapshot. */
     boolean resume() {
         boolean continues = continues();
         if (continues) {
-            // like the chunks, the header may stand in pages that a failed force has left clean
+            // Like the chunks, the header may exist only in pages that a failed fsync has marked as clean.
             begin();
         }
         return continues;

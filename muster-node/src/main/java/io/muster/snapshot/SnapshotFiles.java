@@ -68,7 +68,7 @@ final class SnapshotFiles implements SnapshotStore {
             }
             names.stream().filter(name -> name.endsWith(BAD)).forEach(name -> store.lookAgain(DIRECTORY + "/" + name));
             if (!names.isEmpty() || device.exists(DIRECTORY)) {
-                // what was not forced is undone by the next power loss: a name that is seen, and one that is deleted
+                // Otherwise a power loss could undo a creation or deletion that this run has already seen.
                 device.forceDirectory(DIRECTORY);
             }
             return store;
@@ -105,7 +105,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** The disk may have been wrong only once; then the snapshot counts again. */
+    /** Verifies a snapshot that was marked as damaged, because the read error may have been transient. */
     private void lookAgain(String marker) {
         String name = marker.substring(0, marker.length() - BAD.length());
         Matcher snapshot = SNAPSHOT.matcher(name);
@@ -120,7 +120,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Each start looks at the ends of a snapshot only: the next one must know that this is not enough. */
+    /** Marks a snapshot for full verification, because a start otherwise checks only its header and trailer. */
     private void suspect(String name) {
         try {
             if (!device.exists(name + BAD)) {
@@ -128,7 +128,7 @@ final class SnapshotFiles implements SnapshotStore {
                 device.forceDirectory(DIRECTORY);
             }
         } catch (UnsupportedOperationException untouched) {
-            // somebody looks at a directory that must stay as it is
+            // The directory is open for reading only.
         } catch (UncheckedIOException e) {
             LOG.log(Level.WARNING, "MUSTER-0203 " + name + " is damaged, and cannot be marked as such", e);
         }
@@ -183,7 +183,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
         long room = device.room(DIRECTORY);
         if (room < expected.bytes()) {
-            // not begun at all: what fills the disk stops the log as well
+            // Refuse before writing, because a full disk would stop the log too.
             String text = name + ": not enough space, the snapshot needs " + expected.bytes() + " bytes and " + room
                     + " are left";
             throw new NoSpaceException(text, new IOException("no space left"));
@@ -243,7 +243,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Opens a snapshot that was lent, and gives it back if that fails. */
+    /** Opens a pinned snapshot, and unpins it on failure. */
     private SnapshotReader open(HeldSnapshots.Held held) {
         LogDevice.File file = null;
         try {
@@ -258,7 +258,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** The header of a snapshot, which must be what its name says. */
+    /** Reads the header of a snapshot, and checks it against the file name. */
     private SnapshotHeader headerOf(HeldSnapshots.Held held, LogDevice.File file) {
         SnapshotHeader header = SnapshotHeader.read(file, held.name());
         if (!header.clusterId().equals(clusterId)) {
@@ -279,7 +279,7 @@ final class SnapshotFiles implements SnapshotStore {
         return header;
     }
 
-    /** Gives a finished file its name, durably, and lets go of all other snapshots of its group. */
+    /** Renames a finished file durably, and releases the other snapshots of its group. */
     void publish(String temporary, SnapshotHeader header) {
         EntryId last = header.mark().last();
         HeldSnapshots.Held fresh = new HeldSnapshots.Held(nameOf(header.group(), last) + ".snap", header.group(), last)
@@ -291,7 +291,7 @@ final class SnapshotFiles implements SnapshotStore {
             if (part != null && part.compareTo(fresh.name()) < 0) {
                 parts.remove(header.group(), part);
                 if (!part.equals(temporary)) {
-                    delete(part); // the beginning of an older one
+                    delete(part); // This is a partial download of an older snapshot.
                 }
             }
         });
@@ -306,7 +306,7 @@ final class SnapshotFiles implements SnapshotStore {
         snapshots.forget(group);
     }
 
-    /** The new snapshot is no worse if an old file stays. */
+    /** Deletes an old file. A failure is tolerated, because it does not affect the new snapshot. */
     private boolean delete(String name) {
         try {
             device.delete(name);

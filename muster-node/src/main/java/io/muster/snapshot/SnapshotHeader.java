@@ -37,7 +37,7 @@ import java.util.zip.CRC32C;
 record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes, boolean compressed) {
     /** Bytes of the checksum before each chunk. */
     static final int SUM = Integer.BYTES;
-    /** Bytes behind the last chunk. */
+    /** The number of bytes after the last chunk. */
     static final int TRAILER = 24;
 
     private static final int FIXED = 64;
@@ -55,12 +55,12 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         return FIXED + mark.members().size();
     }
 
-    /** Where the checksum of a chunk stands, with the chunk behind it. */
+    /** Returns the offset of a chunk's checksum, which precedes the chunk. */
     long placeOf(long chunk) {
         return bytes() + chunk * (SUM + chunkBytes);
     }
 
-    /** Where the trailer stands behind content of this length. */
+    /** Returns the offset of the trailer after content of this length. */
     long trailerAt(long contentBytes) {
         return bytes() + contentBytes + (contentBytes + chunkBytes - 1) / chunkBytes * SUM;
     }
@@ -78,7 +78,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 .flip();
     }
 
-    /** The header's own checksum, which that of everything behind it begins with. */
+    /** Returns the header's checksum, which seeds all later checksums of the file. */
     int seal() {
         return encode().getInt(8);
     }
@@ -106,7 +106,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         int chunkBytes = fixed.getInt(36);
         int membersBytes = fixed.getInt(56);
         EntryId last = new EntryId(Math.max(0, fixed.getLong(40)), Math.max(0, fixed.getLong(48)));
-        // never more than there is: what a damaged disk announces must not cost memory
+        // Check the sizes first, so that a damaged header cannot cause a large allocation.
         boolean plausible = chunkBytes > 0
                 && chunkBytes <= SnapshotStore.CHUNK_BYTES_MAX
                 && membersBytes >= 0
@@ -126,7 +126,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 clusterId, fixed.getInt(32), new SnapshotMark(last, Payload.wrap(members)), chunkBytes, compressed);
     }
 
-    /** Checksum of a chunk: the first bytes of an array from an offset on. */
+    /** Returns the checksum of a chunk in a range of an array. */
     static int sum(int seal, long chunk, byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(12).putInt(seal).putLong(chunk).flip());
@@ -140,7 +140,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         return bytes.putInt(8, trailerSum(seal, bytes));
     }
 
-    /** What a trailer has as its own checksum. */
+    /** Returns the checksum of a trailer. */
     static int trailerSum(int seal, ByteBuffer trailer) {
         return RecordFormat.crc(ByteBuffer.allocate(16).putInt(seal).put(trailer.slice(CRC_FROM, 12)), 0, 16);
     }
@@ -158,7 +158,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 && trailer.getLong(0) == END_MAGIC
                 && trailer.getInt(8) == trailerSum(seal(), trailer);
         long bytes = trailer.getLong(16);
-        // no chunk is there whose reader would notice a wrong checksum of nothing
+        // Empty content has no chunk, so no reader would notice a wrong checksum.
         boolean fits = bytes >= 0
                 && (compressed ? bytes / chunkBytes <= at : bytes <= at && trailerAt(bytes) == at)
                 && (bytes > 0 || trailer.getInt(12) == 0);

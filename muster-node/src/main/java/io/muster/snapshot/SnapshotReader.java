@@ -19,11 +19,11 @@ public abstract class SnapshotReader extends InputStream {
     private final SnapshotContent content;
     private final int seal;
     private final int chunkBytes;
-    /** A chunk behind its checksum. Empty before the first read: at start the content of most is not looked at. */
+    /** A checksum and its chunk. Allocated at the first read, because a start reads few snapshots. */
     private byte[] chunk = {};
 
     private long loaded = -1;
-    /** Of the chunks that were read in their order so far. */
+    /** The checksum of the chunks that were read in order so far. */
     private final CRC32C checksum = new CRC32C();
 
     private long summed;
@@ -136,7 +136,7 @@ public abstract class SnapshotReader extends InputStream {
         return (int) (start + length - position);
     }
 
-    /** Whoever reads all of it from the beginning learns whether the whole is what was written, too. */
+    /** Verifies the checksum of the whole content, if all chunks are read in order. */
     private void sumUp(long number, int length) {
         if (number == summed) {
             checksum.update(chunk, SnapshotHeader.SUM, length);

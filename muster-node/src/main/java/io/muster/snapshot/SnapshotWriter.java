@@ -26,13 +26,13 @@ public abstract class SnapshotWriter extends OutputStream {
     private final int chunkBytes;
     private final @Nullable SnapshotContent expected;
     private final CRC32C checksum = new CRC32C();
-    /** Room for the checksum, then the beginning of the next chunk. */
+    /** Space for the checksum, followed by the bytes of the next chunk. */
     private byte[] chunk;
 
     private int filled;
     private long chunks;
     private long length;
-    /** Whether the store holds what it should; false from the first refusal of the disk on. */
+    /** False after the first I/O error, when the stored content is unknown. */
     private boolean sound = true;
 
     private boolean closed;
@@ -118,7 +118,7 @@ public abstract class SnapshotWriter extends OutputStream {
         if (sealed.getInt(0) != SnapshotHeader.sum(seal, chunks, chunk, SnapshotHeader.SUM, chunkBytes)) {
             return false;
         }
-        // written again, since the page cache may show what a force of that run has failed to bring to the disk
+        // Write it again, because the page cache may hold bytes that a failed fsync did not store.
         writeChunk(chunkBytes);
         length += chunkBytes;
         return true;

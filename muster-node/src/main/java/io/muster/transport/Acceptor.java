@@ -99,7 +99,7 @@ final class Acceptor implements SelectionHandler {
             accepted.setOption(StandardSocketOptions.TCP_NODELAY, true);
             link = accepted.register(key.selector(), SelectionKey.OP_READ);
         } catch (IOException e) {
-            // Gone before we could speak.
+            // The peer closed the connection before the handshake.
             accepted.close();
             table.stats.ended(DisconnectReason.RESET, false);
             return;
@@ -108,8 +108,8 @@ final class Acceptor implements SelectionHandler {
     }
 
     /**
-     * The one that has gone longest without a handshake makes room for the next: a member needs one round trip, so
-     * silent connections cannot keep it out.
+     * Closes the oldest connection without a handshake if a limit is reached. A member needs one round trip, so silent
+     * connections cannot keep it out.
      */
     private void makeRoom(InetAddress address) {
         LinkBounds bounds = table.config.bounds();
@@ -128,7 +128,7 @@ final class Acceptor implements SelectionHandler {
         }
     }
 
-    /** Without descriptors accept fails at once and forever: it is not asked again for a moment. */
+    /** Stops accepting for a moment. Without file descriptors, accept would fail in a busy loop. */
     private void pause(IOException e) {
         table.stats.add(TransportStats.Counter.ACCEPT_FAILURES, 1);
         log.cannotAccept(String.valueOf(e.getMessage()), table.now);
@@ -138,7 +138,7 @@ final class Acceptor implements SelectionHandler {
         table.wakeAt(pausedUntil);
     }
 
-    /** Takes connections again after a pause; says when to look again. */
+    /** Resumes accepting after a pause, and returns the time of the next check. */
     long onTimer() {
         if (paused && table.now - pausedUntil >= 0) {
             paused = false;

@@ -9,13 +9,7 @@ import java.io.IOException;
 public final class CannotListenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Names the address and the key.
-     *
-     * @param host address to listen on
-     * @param port port to listen on
-     * @param cause what the system says
-     */
+    /** Creates an exception whose message names the address and the configuration key. */
     public CannotListenException(String host, int port, IOException cause) {
         super(
                 "MUSTER-0390 cannot listen on " + host + ":" + port + " (" + cause.getMessage()

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 final class Dial {
     private final int lane;
     private PeerAddress address;
-    /** What the name led to last; still good if the resolver does not answer. */
+    /** The last resolved addresses, which stay in use if the resolver does not answer. */
     private List<InetAddress> known = List.of();
 
     private int turn;
     private int failures;
     private boolean plainAttempt;
 
-    /** Not before this time; with a look-up running, the end of the wait for it. */
+    /** The earliest time of the next attempt, or the deadline of a running lookup. */
     long notBefore;
 
     /** An attempt waits for its look-up. */
@@ -32,7 +32,7 @@ final class Dial {
     @Nullable
     Link link;
 
-    /** A probe that has its answer. */
+    /** Whether this is a probe that has been answered. */
     boolean finished;
 
     Dial(PeerAddress address, int lane) {
@@ -60,7 +60,7 @@ final class Dial {
         known = addresses;
     }
 
-    /** The address for this attempt: one after the other, since a name may have some that are dead. */
+    /** Returns the resolved addresses in turn, because some may be unreachable. */
     @Nullable
     InetAddress nextAddress() {
         return known.isEmpty() ? null : known.get(Math.floorMod(turn++, known.size()));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens outbound connections: resolves the host, connects, and backs off with jitter after each failure. */
 final class Dialler {
-    /** After a refused connect the host is there and only the process is missing: it is asked again sooner. */
+    /** A refused connect shows that only the process is missing, so the back-off is divided by this. */
     private static final int SOONER = 4;
 
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
@@ -54,7 +54,7 @@ final class Dialler {
      */
     record Lookups(Resolver resolver, Runnable whenResolved) {}
 
-    /** Does what is due for one connection, and says when to look again. */
+    /** Advances one outbound connection, and returns the time of its next step. */
     long step(Dial dial) {
         if (dial.link != null || dial.finished) {
             return table.now + LinkTable.FAR_NANOS;
@@ -79,7 +79,7 @@ final class Dialler {
         return awaitLookup(dial);
     }
 
-    /** The address that a literal is; null if it is a name. Never asks a resolver. */
+    /** Parses a literal address without a resolver. Returns null for a host name. */
     static @Nullable InetAddress literal(String host) {
         if (host.indexOf(':') < 0 && !IPV4.matcher(host).matches()) {
             return null;
@@ -161,7 +161,7 @@ final class Dialler {
         }
     }
 
-    /** The connection of a dial is gone, or never came to be: waits before the next one. */
+    /** Starts the back-off after a connection has ended or could not be established. */
     void failed(Dial dial, DisconnectReason reason) {
         dial.link = null;
         LinkTiming timing = table.config.timing();
@@ -186,7 +186,7 @@ final class Dialler {
         table.wakeAt(table.now);
     }
 
-    /** The handshake went well. */
+    /** Records a successful handshake. */
     void succeeded(Dial dial) {
         dial.succeeded();
     }

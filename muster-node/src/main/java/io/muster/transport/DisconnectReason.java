@@ -109,11 +109,7 @@ public enum DisconnectReason {
         return evidence;
     }
 
-    /**
-     * Whether the other side was refused for what it is, which does not change by itself.
-     *
-     * @return false if it may be let in soon
-     */
+    /** Returns whether the rejection has a cause that will not go away by itself. */
     boolean lasting() {
         return switch (this) {
             case BAD_MAGIC,
@@ -173,12 +169,7 @@ public enum DisconnectReason {
         };
     }
 
-    /**
-     * The reason of a code.
-     *
-     * @param code number in a goodbye
-     * @return the reason, null if this build does not know it
-     */
+    /** Returns the reason for the code in a goodbye frame, or null if this build does not know it. */
     static @Nullable DisconnectReason of(int code) {
         for (DisconnectReason reason : values()) {
             if (reason.code == code) {

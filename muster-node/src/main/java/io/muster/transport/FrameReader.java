@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A larger one gets its own buffer once its header is validated and the memory budget allows it.
  */
 final class FrameReader {
-    /**
-     * Before the handshake: the magic and one frame of a handshake. On the heap, since strangers can make us take it.
-     */
+    /** The buffer size for the magic and one handshake frame. It is on the heap, because any client gets one. */
     private static final int FIRST = WireVersion.MAGIC_BYTES + HelloCodec.FRAME_BYTES_MAX;
     /** Buffer of an established connection. */
     private static final int USUAL = 64 << 10;
@@ -42,7 +40,7 @@ final class FrameReader {
         this.memory = memory;
     }
 
-    /** Where the channel puts bytes; has room unless this reader is starved. */
+    /** Returns the buffer for the next read. It has space unless this reader is starved. */
     ByteBuffer space() {
         return buffer;
     }
@@ -72,7 +70,7 @@ final class FrameReader {
         return Magic.COMPLETE;
     }
 
-    /** Takes the buffer of an established connection; what was received stays. */
+    /** Switches to the buffer of an established connection, keeping the received bytes. */
     void establish() {
         if (buffer.capacity() == USUAL) {
             return;
@@ -87,10 +85,10 @@ final class FrameReader {
     /**
      * The next whole frame.
      *
-     * @param limits what its header may claim
+     * @param limits the limits for its header
      * @param frameBytesMax longest frame that is allowed now
      * @return the frame between position and limit, valid until the next call; null if more bytes or memory are needed
-     * @throws io.muster.wire.FrameException if the bytes are no frame, or a frame above the limits
+     * @throws io.muster.wire.FrameException if the frame is invalid or exceeds the limits
      */
     @Nullable
     ByteBuffer next(FrameLimits limits, int frameBytesMax) {
@@ -150,7 +148,7 @@ final class FrameReader {
         return frame.flip();
     }
 
-    /** Makes room for what is missing. */
+    /** Compacts the buffer for the rest of a frame. */
     private @Nullable ByteBuffer incomplete() {
         if (start > 0) {
             buffer.flip().position(start);
@@ -160,7 +158,7 @@ final class FrameReader {
         return null;
     }
 
-    /** Gives back the memory of the frame that was handed out before. */
+    /** Releases the memory of the previous frame. */
     private void release() {
         if (granted > 0 && large == null) {
             memory.give(granted);
@@ -168,7 +166,7 @@ final class FrameReader {
         }
     }
 
-    /** Gives back everything; the reader is not used any more. */
+    /** Releases all memory. The reader must not be used afterwards. */
     void close() {
         large = null;
         starved = false;

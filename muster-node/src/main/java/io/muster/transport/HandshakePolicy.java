@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * transport thread after {@link HandshakeRules} has passed, and must not block.
  */
 public interface HandshakePolicy {
-    /** Says nothing and lets everybody in. */
+    /** A policy that sends no data and admits every peer. */
     HandshakePolicy OPEN = new HandshakePolicy() {};
 
     /**
@@ -21,57 +21,39 @@ public interface HandshakePolicy {
     record Refusal(DisconnectReason reason, String text) {}
 
     /**
-     * What this node says of itself to a peer, or to whoever asks.
+     * Returns this node's data for a hello.
      *
-     * @param peer key of the node that is expected there, 0 if none is
-     * @param theirs what the other side has said, null if it has not spoken yet
-     * @return what goes into the hello
+     * @param peer the key of the expected peer, or 0
+     * @param theirs the peer's hello, or null if it has not arrived yet
      */
     default HandshakeInfo passport(long peer, @Nullable Hello theirs) {
         return HandshakeInfo.NONE;
     }
 
     /**
-     * A member wants to connect, or answers.
+     * Decides whether to admit a member that connects or answers.
      *
      * @param theirs its hello
      * @param present whether another process with its id is connected now, and not silent
-     * @return null to let it in
+     * @return null to admit it
      */
     default @Nullable Refusal admit(Hello theirs, boolean present) {
         return null;
     }
 
-    /**
-     * A node has asked who is here. It need not be a member.
-     *
-     * @param theirs its hello
-     */
+    /** Reports a probe for this node's identity. Its sender need not be a member. */
     default void asked(Hello theirs) {}
 
-    /**
-     * A node of the same cluster wants to connect that is not among the peers here. It is refused.
-     *
-     * @param theirs its hello
-     */
+    /** Reports that a node of the same cluster was rejected, because it is not a known peer. */
     default void unknown(Hello theirs) {}
 
     /**
-     * The other side has ended a connection, and said why.
+     * Reports that a peer has closed a connection with a reason.
      *
-     * @param reason why
-     * @param text in its words
-     * @param peer key of the node there, 0 if it was not known
+     * @param peer the key of the peer, or 0 if it is unknown
      */
     default void dismissed(DisconnectReason reason, String text, long peer) {}
 
-    /**
-     * A connection that this node wants was refused, by either side, for a reason that does not change by itself. It is
-     * tried again all the same.
-     *
-     * @param address where it leads
-     * @param reason why
-     * @param text what is here and what is there
-     */
+    /** Reports that either side has rejected an outbound connection for a lasting reason. It is still retried. */
     default void refused(PeerAddress address, DisconnectReason reason, String text) {}
 }

@@ -19,7 +19,7 @@ final class HandshakeRules {
      */
     record Refusal(DisconnectReason reason, String text) {}
 
-    /** What the accepting side thinks of a hello; null if it agrees. Whether the peer is a member is asked later. */
+    /** Checks a hello on the accepting side, and returns null if it passes. Membership is checked later. */
     static @Nullable Refusal accept(LocalNode me, Hello theirs) {
         Refusal refusal = common(me, theirs);
         if (refusal == null && !theirs.expects().isEmpty() && !theirs.expects().equals(me.nodeId())) {
@@ -33,7 +33,7 @@ final class HandshakeRules {
         return refusal;
     }
 
-    /** What the dialling side thinks of the answer; null if it agrees. */
+    /** Checks the answer on the dialling side, and returns null if it passes. */
     static @Nullable Refusal answer(LocalNode me, Hello theirs, Dial dial) {
         if (theirs.lane() != dial.lane()) {
             return new Refusal(DisconnectReason.BAD_HELLO, "response for a different lane");
@@ -116,7 +116,7 @@ final class HandshakeRules {
         return null;
     }
 
-    /** Differences that are allowed and rarely meant; empty if there are none. */
+    /** Describes differences in configuration that are allowed but rarely intended; empty if there are none. */
     static String differences(TransportConfig config, Hello theirs) {
         StringBuilder text = new StringBuilder();
         LinkTiming timing = config.timing();

@@ -29,7 +29,7 @@ final class Handshakes {
     /**
      * Handshakes of one transport.
      *
-     * @param later takes what the receiver must hear, in order
+     * @param later queues events for the receiver, in order
      */
     Handshakes(LinkTable table, PeerTable peers, LinkLog log, Consumer<Consumer<Transport.Receiver>> later) {
         this.table = table;
@@ -38,7 +38,7 @@ final class Handshakes {
         this.later = later;
     }
 
-    /** The connection stands: the dialling side says hello. */
+    /** Sends the hello of the dialling side once the socket is connected. */
     void open(Link link) {
         Dial dial = link.dial();
         if (dial != null) {

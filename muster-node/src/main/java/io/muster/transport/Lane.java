@@ -21,30 +21,17 @@ public enum Lane {
         this.family = family;
     }
 
-    /**
-     * Number in the handshake.
-     *
-     * @return code of this lane
-     */
+    /** Returns the number of this lane in the handshake. */
     int code() {
         return code;
     }
 
-    /**
-     * What travels here.
-     *
-     * @return the only family of frames that this lane takes, besides those of the link itself
-     */
+    /** Returns the only family of frames that this lane carries, besides those of the link itself. */
     FrameKind.Family family() {
         return family;
     }
 
-    /**
-     * The lane of a handshake.
-     *
-     * @param code number in the handshake, not that of a probe
-     * @return the lane
-     */
+    /** Returns the lane for a number from a handshake that is not a probe. */
     static Lane of(int code) {
         return code == Hello.CONTROL ? CONTROL : BULK;
     }

@@ -59,7 +59,7 @@ final class Link implements SelectionHandler {
 
     private long heardAt;
     private long spokeAt;
-    /** When the large frame that is arriving must be whole. It holds memory that others wait for. */
+    /** The deadline of the large frame that is arriving, which holds memory that other links may need. */
     private long wholeBy;
 
     private int arriving; // its length, 0 if there is none
@@ -108,7 +108,7 @@ final class Link implements SelectionHandler {
         return lane;
     }
 
-    /** Who is there, for people: node id and address if dialled, otherwise the address. */
+    /** Describes the peer for messages: its node id if known, and otherwise its address. */
     String remote() {
         return peer == null ? remote : peer.nodeId();
     }
@@ -163,7 +163,7 @@ final class Link implements SelectionHandler {
         connected();
     }
 
-    /** The connect went well: the handshake has its own deadline. */
+    /** Starts the deadline of the handshake after a successful connect. */
     void connected() {
         state = State.GREETING;
         deadline = table.now + table.config.timing().handshake().toNanos();
@@ -172,14 +172,14 @@ final class Link implements SelectionHandler {
         open();
     }
 
-    /** Says the magic, and lets the dialling side say hello. */
+    /** Sends the magic, and on the dialling side starts the handshake. */
     void open() {
         outbox.reserve(WireVersion.MAGIC_BYTES).putLong(WireVersion.MAGIC);
         touched();
         events.onOpen(this);
     }
 
-    /** The link has proven who is there. */
+    /** Marks the link as established with a verified peer. */
     void establish(Peer who, Lane on, int frameBytesOfPeer) {
         peer = who;
         lane = on;
@@ -201,12 +201,12 @@ final class Link implements SelectionHandler {
         return outbox.fits(bytes, table.config.bounds().outboxBytes());
     }
 
-    /** Room for a frame that {@link #fits}; call {@link #touched()} after encoding into it. */
+    /** Reserves space for a frame that {@link #fits}. Call {@link #touched()} after encoding it. */
     ByteBuffer reserve(int bytes) {
         return outbox.reserve(bytes);
     }
 
-    /** Bytes were queued. */
+    /** Schedules the queued bytes for the next flush. */
     void touched() {
         if (!dirty) {
             dirty = true;
@@ -387,7 +387,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Goes on after a pause, if there is memory now. */
+    /** Resumes reading if memory is available again. */
     void resume() {
         if (paused && state == State.UP) {
             heardAt = table.now;
@@ -398,7 +398,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Does what is due, and says when to look again. */
+    /** Handles the deadlines, and returns the time of the next one. */
     long onTimer() {
         return switch (state) {
             case CONNECTING -> untilDeadline(DisconnectReason.CONNECT_TIMEOUT, "connect timed out");
@@ -439,7 +439,7 @@ final class Link implements SelectionHandler {
 
     void forgive() {
         heardAt = table.forgiven(heardAt);
-        arriving = 0; // counts anew from its next bytes on
+        arriving = 0; // Its deadline starts again at its next bytes.
     }
 
     /** Closes after a goodbye. */
@@ -456,7 +456,7 @@ final class Link implements SelectionHandler {
         drain(reason, text);
     }
 
-    /** Is of no more use: lets the other side read what is queued, then closes. */
+    /** Lets the peer read the queued bytes, and then closes the link. */
     void drain(DisconnectReason reason, String text) {
         boolean established = state == State.UP;
         pause(false);
@@ -484,7 +484,7 @@ final class Link implements SelectionHandler {
         try {
             channel.close();
         } catch (IOException e) {
-            // The descriptor is gone either way, and nobody waits for this connection.
+            // The descriptor is released anyway, so the failure is only counted.
             table.stats.add(TransportStats.Counter.CLOSE_FAILURES, 1);
         }
         if (before != State.DRAINING) {

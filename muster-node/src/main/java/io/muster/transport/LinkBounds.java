@@ -28,11 +28,7 @@ public record LinkBounds(
         var unused = new FrameLimits(frameBytes, entryBytes, 0);
     }
 
-    /**
-     * What frames may claim.
-     *
-     * @return limits with an own term of 0
-     */
+    /** Returns the limits for received frames, with a local term of 0. */
     FrameLimits frames() {
         return new FrameLimits(frameBytes, entryBytes, 0);
     }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /** Receives a link's frames and is notified when it closes. */
 interface LinkEvents {
-    /** The connection stands; the dialling side may speak. */
+    /** Reports that the socket is connected, so that the dialling side can send its hello. */
     void onOpen(Link link);
 
     /** The peer's magic has arrived, so TLS is established or not used. */
@@ -17,6 +17,6 @@ interface LinkEvents {
     /** A message or a call, on an established link. */
     void onFrame(Link link, ByteBuffer frame);
 
-    /** The link is of no use any more. Called once. */
+    /** Reports, once, that the link has ended. */
     void onEnd(Link link, DisconnectReason reason, String text, boolean established);
 }

@@ -10,14 +10,14 @@ import java.util.Map;
  */
 final class LinkLog {
     private static final System.Logger LOG = System.getLogger("io.muster.transport");
-    /** Begins the text of an end that the other side has given the reason for. */
+    /** The prefix of a reason that the peer has sent. */
     static final String SAYS = "says: ";
 
     private static final long PAUSE_NANOS = 30_000_000_000L;
     private static final int REMEMBERED_MAX = 512;
 
     private final String nodeId;
-    /** When a fact was last written, and how often it was left out since. */
+    /** When each message was last logged, and how often it was suppressed since. */
     private final Map<String, Written> written = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -33,7 +33,7 @@ final class LinkLog {
         this.nodeId = nodeId;
     }
 
-    /** A connection ended, or never came to be. */
+    /** Logs that a connection has ended or could not be established. */
     void ended(String who, DisconnectReason reason, String text, long now) {
         write(level(reason), reason.label(), reason + ", connection with " + who + ": " + text, who, now);
     }
@@ -48,7 +48,7 @@ final class LinkLog {
                 now);
     }
 
-    /** A peer is configured in another way; that is allowed, and rarely meant. */
+    /** Logs a difference in configuration that is allowed but rarely intended. */
     void differs(String who, String text, long now) {
         write(Level.WARNING, "MUSTER-0340", "configuration of " + who + " differs: " + text, who + text, now);
     }
@@ -58,7 +58,7 @@ final class LinkLog {
         write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);
     }
 
-    /** The system gives no more sockets. */
+    /** Logs that the system has no more sockets. */
     void cannotAccept(String text, long now) {
         write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
     }

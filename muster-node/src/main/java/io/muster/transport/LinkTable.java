@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * All connections of one transport and their shared state: time, timers, memory budget, counters and pending writes.
  */
 final class LinkTable {
-    /** A time that is far away; an hour, since the clock may wrap. */
+    /** The delay when no timer is due. It is finite, because the clock may wrap. */
     static final long FAR_NANOS = 3_600_000_000_000L;
 
     final TransportConfig config;
     final TransportStats stats;
     final MemoryBudget memory;
-    /** Limits of received frames; its own term follows the node. */
+    /** The limits for received frames, updated with this node's term. */
     FrameLimits limits;
-    /** Time of this turn. */
+    /** The time of the current poll. */
     long now;
 
     private final Runnable wakeup;
@@ -69,7 +69,7 @@ final class LinkTable {
         return List.copyOf(links);
     }
 
-    /** Accepted connections that have not proven who they are, or are being thrown out. */
+    /** Counts the accepted connections that have not completed the handshake or are being rejected. */
     int strangers() {
         int count = 0;
         for (Link link : links) {
@@ -80,7 +80,7 @@ final class LinkTable {
         return count;
     }
 
-    /** The same from one address. */
+    /** Like {@link #strangers}, for one address. */
     int strangersFrom(InetAddress address) {
         int count = 0;
         for (Link link : links) {
@@ -91,7 +91,7 @@ final class LinkTable {
         return count;
     }
 
-    /** The stranger that has been here longest, of one address or of any. */
+    /** Returns the oldest accepted connection without a handshake, from one address or from any. */
     @Nullable
     Link oldestStranger(@Nullable InetAddress address) {
         for (Link link : links) {
@@ -121,7 +121,7 @@ final class LinkTable {
         batch.clear();
     }
 
-    /** Asks for a look at the timers at a time. */
+    /** Schedules a run of the timers. */
     void wakeAt(long time) {
         if (time - wakeAt < 0) {
             wakeAt = time;
@@ -133,7 +133,7 @@ final class LinkTable {
         return Math.max(0, wakeAt - now);
     }
 
-    /** Looks after the deadlines of all links. */
+    /** Handles the deadlines of all links. */
     void runTimers() {
         wakeAt = now + FAR_NANOS;
         for (Link link : all()) {
@@ -189,7 +189,7 @@ final class LinkTable {
                 .count());
     }
 
-    /** After this node itself has been stopped for a while: what it did not hear is not the fault of its peers. */
+    /** Resets the idle timers after a pause of this process, whose silence was not caused by the peers. */
     void forgive() {
         for (Link link : links) {
             link.forgive();
@@ -198,25 +198,25 @@ final class LinkTable {
     }
 
     /**
-     * When a peer counts as heard after a stall of this node. Now, since it may have stalled with it on one host; but
-     * only once until it speaks again, or a node that keeps stalling would never miss anybody.
+     * Returns when a peer counts as last heard after a pause of this process. That is now, because it may share the
+     * paused host. It applies once until the peer is heard again, or repeated pauses would hide a dead peer.
      */
     long forgiven(long heardAt) {
         return heardAt - forgivenAt > 0 ? now : heardAt;
     }
 
-    /** Since when this node has listened in vain to somebody whom it has heard last at a time. */
+    /** Returns when a peer's silence began, not counting the last pause of this process. */
     long listeningSince(long heardAt) {
         return forgivenAt - heardAt > 0 ? forgivenAt : heardAt;
     }
 
-    /** A link waits for memory, or does so no more. */
+    /** Counts a link that begins or ceases to wait for memory. */
     void paused(boolean waits) {
         paused += waits ? 1 : -1;
         stats.add(TransportStats.Counter.PAUSED, waits ? 1 : 0);
     }
 
-    /** Goes on with links that waited for memory. */
+    /** Resumes the links that waited for memory. */
     void resume() {
         if (paused > 0) {
             for (Link link : all()) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The timeouts and intervals of connections.
  *
- * @param heartbeat an idle connection says something this often; default 300 ms
+ * @param heartbeat the interval of pings on an idle connection; default 300 ms
  * @param election a connection on which nothing arrives for this long is closed; default 3 s
  * @param connect longest time for a connect or a look-up of a host name; default 1 s
  * @param handshake longest time from the connection to the end of the handshake; default 2 s
@@ -33,14 +33,7 @@ public record LinkTiming(
         }
     }
 
-    /**
-     * The defaults with what is configured.
-     *
-     * @param heartbeat heartbeat interval
-     * @param election election timeout
-     * @param handshake time that a new connection has to say who it is
-     * @return the timing
-     */
+    /** Returns the default timing with the three configurable values. */
     public static LinkTiming of(Duration heartbeat, Duration election, Duration handshake) {
         return new LinkTiming(
                 heartbeat, election, Duration.ofSeconds(1), handshake, Duration.ofMillis(50), Duration.ofSeconds(2));

@@ -25,24 +25,12 @@ public record LocalNode(
         }
     }
 
-    /**
-     * A node whose cluster was made as usual.
-     *
-     * @param nodeId its id
-     * @param cluster its cluster
-     * @param clusterName {@code muster.cluster.name}
-     * @param incarnation number of this life of the node
-     * @param schema fingerprint of its replicated commands
-     */
+    /** Creates the identity of a node whose cluster was never recovered by force. */
     public LocalNode(String nodeId, ClusterId cluster, String clusterName, long incarnation, long schema) {
         this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
     }
 
-    /**
-     * Key of the id.
-     *
-     * @return {@link NodeKey} of {@link #nodeId()}
-     */
+    /** Returns the {@link NodeKey} of the node id. */
     public long key() {
         return NodeKey.of(nodeId);
     }

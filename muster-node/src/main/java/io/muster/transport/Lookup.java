@@ -20,10 +20,9 @@ public final class Lookup<T> {
     @FunctionalInterface
     public interface Question<T> {
         /**
-         * Asks. May block; is never called on the thread that owns the transport.
+         * Performs the lookup. It may block, and never runs on the transport thread.
          *
-         * @return the answer
-         * @throws IOException if there is none
+         * @throws IOException if the lookup fails
          */
         List<T> ask() throws IOException;
     }
@@ -37,13 +36,9 @@ public final class Lookup<T> {
     }
 
     /**
-     * Starts a look-up.
+     * Starts a lookup.
      *
-     * @param <T> what is looked for
-     * @param name of what is asked about
-     * @param question may block
-     * @param whenDone called on the other thread once the answer is there
-     * @return the look-up, running
+     * @param whenDone called on the lookup's thread when the result is available
      */
     public static <T> Lookup<T> start(String name, Question<T> question, Runnable whenDone) {
         return start(
@@ -76,7 +71,7 @@ public final class Lookup<T> {
         return lookup;
     }
 
-    /** Whatever happened, there is an answer: who waits for it starts no other look-up. */
+    /** Always sets a result, because the caller starts no other lookup until there is one. */
     private void finish() {
         if (found == null) {
             if (failure.isEmpty()) {
@@ -90,20 +85,12 @@ public final class Lookup<T> {
         return name;
     }
 
-    /**
-     * The answer.
-     *
-     * @return empty after a failure, null while there is none
-     */
+    /** Returns the result: empty after a failure, and null while the lookup runs. */
     public @Nullable List<T> found() {
         return found;
     }
 
-    /**
-     * What went wrong.
-     *
-     * @return empty if nothing did
-     */
+    /** Returns the description of the failure, or an empty text. */
     public String failure() {
         return failure;
     }

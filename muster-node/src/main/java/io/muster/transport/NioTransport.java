@@ -45,7 +45,7 @@ public final class NioTransport implements Transport {
     private final Acceptor acceptor;
     private final LinkLog log;
     private final long ownKey;
-    /** What the receiver has to hear and has not heard yet. */
+    /** Events that have not been passed to the receiver yet. */
     private final Queue<Consumer<Receiver>> news = new ArrayDeque<>();
 
     private final AtomicBoolean sleeping = new AtomicBoolean();
@@ -53,7 +53,7 @@ public final class NioTransport implements Transport {
     private volatile boolean resolved;
     private boolean claimed;
     private boolean closed;
-    /** Who hears of this turn; nobody between turns. */
+    /** The receiver of the current poll; null between polls. */
     private @Nullable Receiver receiver;
 
     private NioTransport(
@@ -76,12 +76,8 @@ public final class NioTransport implements Transport {
     }
 
     /**
-     * Listens, with the resolver of the platform.
+     * Binds a transport without peers, with the platform's resolver.
      *
-     * @param config what to listen on, who this node is, and its limits
-     * @param nanoClock monotonic time, such as {@link System#nanoTime()}
-     * @param random jitter of the pauses between connects
-     * @return the transport, bound but without peers
      * @throws CannotListenException if the address cannot be bound
      */
     public static NioTransport open(TransportConfig config, LongSupplier nanoClock, RandomGenerator random) {
@@ -89,13 +85,9 @@ public final class NioTransport implements Transport {
     }
 
     /**
-     * Listens.
+     * Binds a transport without peers.
      *
-     * @param config what to listen on, who this node is, and its limits
-     * @param nanoClock monotonic time, such as {@link System#nanoTime()}
-     * @param random jitter of the pauses between connects
-     * @param resolver looks up host names, on threads of its own
-     * @return the transport, bound but without peers
+     * @param random the source of jitter for the back-off
      * @throws CannotListenException if the address cannot be bound
      */
     public static NioTransport open(
@@ -106,7 +98,7 @@ public final class NioTransport implements Transport {
             selector = Selector.open();
             return new NioTransport(config, nanoClock, random, resolver, new Sockets(selector, listener));
         } catch (IOException e) {
-            // out of descriptors, mostly: those that we have are given back, and with them the port
+            // Usually the process has no descriptors left. Release those that were opened, and so the port.
             close(listener, e);
             close(selector, e);
             throw new CannotListenException(config.host(), config.port(), e);
@@ -125,20 +117,12 @@ public final class NioTransport implements Transport {
         }
     }
 
-    /**
-     * The port that it listens on.
-     *
-     * @return the configured one, or the one that the system chose for 0
-     */
+    /** Returns the bound port, which the system has chosen if the configured one is 0. */
     public int port() {
         return acceptor.port();
     }
 
-    /**
-     * What has happened so far.
-     *
-     * @return counters that any thread may read
-     */
+    /** Returns the counters, which any thread may read. */
     public TransportStats stats() {
         return stats;
     }
@@ -185,8 +169,7 @@ public final class NioTransport implements Transport {
     }
 
     private void await(long nanos) throws IOException {
-        // In this order: whoever wakes us sets woken first and looks at sleeping then, so one of the two sees the
-        // other.
+        // A waker sets woken and then reads sleeping. The opposite order here ensures that one sees the other.
         sleeping.set(true);
         if (nanos <= 0 || woken) {
             selector.selectNow();
@@ -196,12 +179,12 @@ public final class NioTransport implements Transport {
         sleeping.set(false);
         woken = false;
         if (setTime(Math.max(0, nanos))) {
-            // what has come meanwhile is read before anybody is taken for silent
+            // Read what has arrived meanwhile before any peer is judged silent.
             selector.selectNow();
         }
     }
 
-    /** Takes the time; true if more has passed than was meant to: this process was stopped or busy. */
+    /** Reads the clock, and returns true if more time has passed than expected, as after a pause of this process. */
     private boolean setTime(long meant) {
         long before = table.now;
         table.now = nanoClock.getAsLong();
@@ -265,7 +248,7 @@ public final class NioTransport implements Transport {
         return true;
     }
 
-    /** The link that takes a frame of some size; null, and counted, if there is none. */
+    /** Returns the link that can queue a frame of this size, or counts a drop and returns null. */
     private @Nullable Link room(long key, Lane lane, int bytes) {
         Link link = up(key, lane);
         if (link == null) {
@@ -407,7 +390,7 @@ public final class NioTransport implements Transport {
 
         @Override
         public void onEnd(Link link, DisconnectReason reason, String text, boolean established) {
-            // strangers may say what they like
+            // The reason that an unidentified client gives is not trusted.
             Peer peer = link.peer();
             Lane lane = link.lane();
             Dial dial = link.dial();

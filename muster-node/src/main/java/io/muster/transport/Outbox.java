@@ -10,13 +10,13 @@ import java.nio.channels.WritableByteChannel;
  * while.
  */
 final class Outbox {
-    /** Enough for a handshake and a goodbye; on the heap, since strangers can make us take it. */
+    /** The buffer size for a handshake and a goodbye. It is on the heap, because any client gets one. */
     private static final int FIRST = 6 << 10;
     /** Smallest buffer of a connection that has work. */
     private static final int USUAL = 64 << 10;
     /** A larger buffer is given back once it was not needed for a while. */
     private static final int KEEP = 2 << 20;
-    /** How often it must have been empty with less in it than that; direct memory comes back by collections only. */
+    /** The number of small flushes before a large buffer shrinks. Only a garbage collection frees direct memory. */
     private static final int PATIENCE = 64;
 
     private ByteBuffer buffer = ByteBuffer.allocate(FIRST);
@@ -33,14 +33,12 @@ final class Outbox {
         return pending() == 0;
     }
 
-    /**
-     * Whether a frame may be added. One frame alone always may, however large: it must travel somehow.
-     */
+    /** Returns whether a frame may be added. An empty outbox takes any size, so that every frame can be sent. */
     boolean fits(int bytes, int bound) {
         return isEmpty() || bytes <= bound - pending();
     }
 
-    /** A buffer with room for a frame; the caller writes it at the position and leaves the position behind it. */
+    /** Returns a buffer with space for a frame, which the caller writes at the position. */
     ByteBuffer reserve(int bytes) {
         if (buffer.remaining() < bytes) {
             int needed = Math.addExact(pending(), bytes);

@@ -12,7 +12,7 @@ final class Peer {
     private @Nullable Link bulkLink;
     private boolean met;
     private long incarnation;
-    /** The life before that one, 0 if there was none. */
+    /** The previous incarnation, or 0. */
     private long formerIncarnation;
 
     /**
@@ -64,8 +64,8 @@ final class Peer {
     }
 
     /**
-     * Whether this process had its turn before the one that is connected now. A process that has ended never speaks
-     * again, so two of them run under one id, and each would take the other's place for ever.
+     * Returns whether an incarnation was replaced by the connected one. An ended process cannot reconnect, so two
+     * processes then share one id, and would replace each other's connections forever.
      */
     boolean isTwice(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
@@ -77,7 +77,7 @@ final class Peer {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;
     }
 
-    /** Notes who speaks now; true if it is another life of the node than the one whose links are open. */
+    /** Records the peer's incarnation, and returns true if it differs from that of the open links. */
     boolean isAnotherLife(long theirs) {
         boolean another = met && theirs != incarnation;
         if (another) {

@@ -24,35 +24,22 @@ public record PeerAddress(String nodeId, long key, String host, int port) {
         }
     }
 
-    /**
-     * Address of a node whose id is known.
-     *
-     * @param nodeId its id
-     * @param host name or literal address
-     * @param port 1 to 65535
-     * @return the address
-     */
+    /** Returns the address of a node whose id is known. */
     public static PeerAddress of(String nodeId, String host, int port) {
         return new PeerAddress(nodeId, NodeKey.of(nodeId), host, port);
     }
 
-    /**
-     * An address behind which some node answers; the handshake will tell its id.
-     *
-     * @param host name or literal address
-     * @param port 1 to 65535
-     * @return the address
-     */
+    /** Returns an address whose node id the handshake will supply. */
     public static PeerAddress unnamed(String host, int port) {
         return new PeerAddress("", 0, host, port);
     }
 
     /**
-     * Address as {@link #endpoint()} has written it.
+     * Parses the result of {@link #endpoint()}.
      *
      * @param nodeId id of the node there, empty if it is not known
      * @param endpoint {@code host:port}, an IPv6 literal in brackets
-     * @return null if it is none
+     * @return null if the text is not an address
      */
     public static @Nullable PeerAddress parse(String nodeId, String endpoint) {
         int colon = endpoint.lastIndexOf(':');
@@ -75,11 +62,7 @@ public record PeerAddress(String nodeId, long key, String host, int port) {
         return key != 0;
     }
 
-    /**
-     * Host and port as people write them.
-     *
-     * @return {@code host:port}, an IPv6 literal in brackets
-     */
+    /** Returns {@code host:port}, with an IPv6 literal in brackets. */
     public String endpoint() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }

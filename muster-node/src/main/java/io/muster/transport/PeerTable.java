@@ -38,7 +38,7 @@ final class PeerTable {
         for (PeerAddress address : addresses) {
             if (!address.named()) {
                 unnamed.add(address);
-                // whoever has answered and is listed all the same is to be asked again
+                // An address that has answered and is still listed is probed again.
                 probes.compute(address, (a, dial) -> dial == null || dial.finished ? new Dial(a, Hello.PROBE) : dial);
             } else if (address.key() != ownKey && keys.add(address.key())) {
                 // The side with the smaller key dials, so that two nodes never make four connections.

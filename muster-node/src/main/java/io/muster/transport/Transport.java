@@ -11,9 +11,8 @@ import java.util.List;
  */
 public interface Transport extends AutoCloseable {
     /**
-     * One turn: writes what was sent since the last turn, waits for bytes, reads and delivers them, dials, accepts, and
-     * looks after every deadline. Returns after at least one event, after a {@link #wakeup()}, or when the time is
-     * over.
+     * Flushes the queued frames, waits for bytes, delivers them, dials, accepts, and handles all deadlines. Returns
+     * after at least one event, after a {@link #wakeup()}, or at the timeout.
      *
      * @param timeoutNanos how long to wait at most; 0 or less does not wait
      * @param receiver gets everything that happened, in order, on this thread
@@ -45,9 +44,7 @@ public interface Transport extends AutoCloseable {
      */
     boolean connected(long peer);
 
-    /**
-     * Ends the wait of {@link #poll}, or of the next one if none is waiting. From any thread; cheap if nobody waits.
-     */
+    /** Ends the current or the next wait of {@link #poll}. Any thread may call it; it is cheap if no poll waits. */
     void wakeup();
 
     /**
@@ -58,7 +55,7 @@ public interface Transport extends AutoCloseable {
      */
     void peers(List<PeerAddress> addresses);
 
-    /** Writes at once what was sent, instead of at the start of the next turn. */
+    /** Writes the queued frames now, instead of at the next poll. */
     default void flush() {}
 
     /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the identity of this node
  * @param timing the timeouts
  * @param bounds the limits
- * @param door who decides about members
+ * @param door the policy that admits members
  * @param security the credentials, or null for connections without TLS
  * @param authentication the tickets, or null
  */
@@ -48,27 +48,12 @@ public record TransportConfig(
         this(host, port, node, timing, bounds, door, security, null);
     }
 
-    /**
-     * For a node that lets every member in.
-     *
-     * @param host address to listen on
-     * @param port port to listen on
-     * @param node who this node is
-     * @param timing how long things may take
-     * @param bounds how much they may take
-     */
+    /** Creates a configuration without TLS that admits every member. */
     public TransportConfig(String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds) {
         this(host, port, node, timing, bounds, HandshakePolicy.OPEN, null);
     }
 
-    /**
-     * With default timing and bounds.
-     *
-     * @param host address to listen on
-     * @param port port to listen on
-     * @param node who this node is
-     * @return the configuration
-     */
+    /** Creates a configuration with the default timing and bounds. */
     public static TransportConfig of(String host, int port, LocalNode node) {
         return new TransportConfig(host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT);
     }

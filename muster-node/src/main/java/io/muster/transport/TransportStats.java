@@ -16,7 +16,7 @@ public final class TransportStats {
         ACCEPTED,
         /** Connects that were started. */
         DIALLED,
-        /** Handshakes that ended well. */
+        /** Successful handshakes. */
         ESTABLISHED,
         /** Raft messages received. */
         MESSAGES_IN,
@@ -65,41 +65,22 @@ public final class TransportStats {
         return Objects.requireNonNull(adders.get(key));
     }
 
-    /**
-     * One counter.
-     *
-     * @param counter which
-     * @return its value
-     */
+    /** Returns the value of a counter. */
     public long count(Counter counter) {
         return of(counters, counter).sum();
     }
 
-    /**
-     * Established connections that ended.
-     *
-     * @param reason why
-     * @return how many
-     */
+    /** Returns the number of established connections that ended for a reason. */
     public long disconnects(DisconnectReason reason) {
         return of(disconnects, reason).sum();
     }
 
-    /**
-     * Connections that ended before they were established, from either side.
-     *
-     * @param reason why
-     * @return how many
-     */
+    /** Returns the number of connections that either side ended, for a reason, before they were established. */
     public long refusals(DisconnectReason reason) {
         return of(refusals, reason).sum();
     }
 
-    /**
-     * Connections that are open now, in any state.
-     *
-     * @return how many
-     */
+    /** Returns the number of open connections in any state. */
     public int open() {
         return open;
     }

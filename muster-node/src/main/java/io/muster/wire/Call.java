@@ -7,18 +7,10 @@ import io.muster.raft.SnapshotMark;
 /** A node-to-node message other than a Raft message: a forwarded write, its reply, or part of a snapshot transfer. */
 public sealed interface Call
         permits Call.Propose, Call.Reply, Call.SnapshotAsk, Call.SnapshotHeld, Call.SnapshotPiece, DirectCall {
-    /**
-     * Group that the call concerns.
-     *
-     * @return the group id
-     */
+    /** Returns the id of the group that the call concerns. */
     int group();
 
-    /**
-     * Id of the call, chosen by the asking node and unique per incarnation of it.
-     *
-     * @return the token
-     */
+    /** Returns the id of the call, which is unique within one incarnation of the requesting node. */
     long token();
 
     /**
@@ -53,7 +45,7 @@ public sealed interface Call
         public static final int APPLIED = 0;
         /** Refused and never to be applied: DEFINITE. */
         public static final int REFUSED = 1;
-        /** Appended perhaps: UNKNOWN. */
+        /** The entry may have been appended: UNKNOWN. */
         public static final int UNKNOWN = 2;
 
         /** Checks the numbers. */
@@ -83,23 +75,16 @@ public sealed interface Call
         }
 
         /**
-         * Asks which snapshot a node has, to be answered by {@link SnapshotHeld}. No entry is without a term, so a
-         * build that does not know this question says that there is no such snapshot.
+         * Creates a query for a node's newest snapshot, which {@link SnapshotHeld} answers. No entry has term 0, so a
+         * build without this query answers that it has no such snapshot.
          *
-         * @param group the group id
-         * @param token number of the question
-         * @param least index that the snapshot must cover
-         * @return the question
+         * @param least the index that the snapshot must cover
          */
         public static SnapshotAsk newest(int group, long token, long least) {
             return new SnapshotAsk(group, token, new EntryId(least, 0), 0, 1);
         }
 
-        /**
-         * Whether this asks which snapshot there is, and for no piece of it.
-         *
-         * @return true for {@link #newest}
-         */
+        /** Returns whether this is a {@link #newest} query instead of a request for a chunk. */
         public boolean seeks() {
             return last.term() == 0;
         }
@@ -125,7 +110,7 @@ public sealed interface Call
      */
     record SnapshotPiece(int group, long token, boolean found, long total, int checksum, long offset, Payload payload)
             implements Call {
-        /** Longest piece: 1 MiB, so that what else waits for the same connection does not wait long. */
+        /** The longest chunk, which limits the delay of other calls on the same connection. */
         public static final int BYTES_MAX = 1 << 20;
 
         /** Checks that the piece lies within the whole. */
@@ -140,12 +125,7 @@ public sealed interface Call
             return total >= 0 && offset >= 0 && bytes <= BYTES_MAX && (bytes == 0 || offset <= total - bytes);
         }
 
-        /**
-         * The answer of a node that does not have the snapshot.
-         *
-         * @param ask the question
-         * @return the answer
-         */
+        /** Creates the response of a node that does not have the snapshot. */
         public static SnapshotPiece gone(SnapshotAsk ask) {
             return new SnapshotPiece(ask.group(), ask.token(), false, 0, 0, 0, Payload.EMPTY);
         }

@@ -53,12 +53,7 @@ public final class FrameCodec {
         return MessageFrames.sizeOf(message);
     }
 
-    /**
-     * Bytes of a call as a frame.
-     *
-     * @param call any call
-     * @return length with prefix
-     */
+    /** Returns the size of a call's frame, with its length prefix. */
     public static int sizeOf(Call call) {
         return CallFrames.sizeOf(call);
     }
@@ -83,7 +78,7 @@ public final class FrameCodec {
         CallFrames.encode(call, target);
     }
 
-    /** Puts the body where it belongs, leaves the position at the start of the frame and returns the checksum. */
+    /** Writes the body at its final offset, leaves the position at the start of the frame, and returns the checksum. */
     static int placeBody(FrameKind kind, Payload payload, ByteBuffer target) {
         int start = target.position();
         target.position(start + kind.headerBytes());
@@ -92,7 +87,7 @@ public final class FrameCodec {
         return RecordFormat.crc(target, start + kind.headerBytes(), payload.size());
     }
 
-    /** Writes both checksums and the length of a body that is already in place, and steps behind it. */
+    /** Writes both checksums and the length of a body that is already in place, and advances past it. */
     static void endWithBody(ByteBuffer target, int start, int bodySum, int bytes) {
         FixedPack.u32(target, bodySum);
         FixedPack.seal(target, start);
@@ -106,7 +101,7 @@ public final class FrameCodec {
      * @param frame one whole frame, with its length prefix
      * @param from node key of the peer that the bytes came from
      * @param to node key of this node
-     * @param limits what it may claim
+     * @param limits the limits for its sizes and term
      * @return the message
      * @throws FrameException if it is not exactly one valid message frame
      */
@@ -119,7 +114,7 @@ public final class FrameCodec {
      * Reads the frame between position and limit and consumes it.
      *
      * @param frame one whole frame, with its length prefix
-     * @param limits what it may claim
+     * @param limits the limits for its sizes and term
      * @return the call
      * @throws FrameException if it is not exactly one valid call frame
      */
@@ -171,7 +166,7 @@ public final class FrameCodec {
      * read, so that this can be asked before there is memory for the body.
      *
      * @param source buffer with at least {@link FrameKind#headerBytes()} bytes left
-     * @param limits what it may claim
+     * @param limits the limits for its sizes and term
      * @return the kind
      * @throws FrameException if anything is wrong
      */
@@ -207,7 +202,7 @@ public final class FrameCodec {
         return kind;
     }
 
-    /** Bodies that are never as large as a frame may be. */
+    /** Checks the body of a frame kind that has a lower limit than the frame size. */
     private static void checkBody(FrameKind kind, int bytes, FrameLimits limits) {
         int max =
                 switch (kind) {
@@ -276,7 +271,7 @@ public final class FrameCodec {
         }
     }
 
-    /** Checks that exactly one frame of a family stands between position and limit. */
+    /** Checks that the buffer holds exactly one frame of a family. */
     static FrameKind checkWhole(ByteBuffer frame, FrameLimits limits, FrameKind.Family family) {
         if (frame.remaining() < FrameKind.HELLO.headerBytes()
                 || frame.remaining() != frameBytes(frame, limits.frameBytes())) {

@@ -24,7 +24,7 @@ public final class FrameException extends RuntimeException {
         BAD_VALUE,
         /** A record of an append is damaged, of another group, of an unknown type or out of order. */
         BAD_RECORD,
-        /** The map of a handshake lacks a key, or holds something else than it must. */
+        /** The map of a handshake lacks a key, or has an invalid value. */
         BAD_HELLO
     }
 
@@ -32,21 +32,16 @@ public final class FrameException extends RuntimeException {
     private final Reason reason;
 
     /**
-     * Says what is wrong with a frame.
+     * Creates an exception.
      *
-     * @param reason the kind of fault
-     * @param facts what was found, without any payload
+     * @param facts a description of the fault, without any payload
      */
     public FrameException(Reason reason, String facts) {
         super(facts);
         this.reason = reason;
     }
 
-    /**
-     * What is wrong.
-     *
-     * @return the kind of fault
-     */
+    /** Returns the kind of fault. */
     public Reason reason() {
         return reason;
     }

@@ -13,7 +13,7 @@ public enum FrameKind {
     HELLO_OK(0x02, Family.HANDSHAKE, Body.MAP),
     /** Last frame of a connection: code; a text follows. */
     GOODBYE(0x03, Family.LINK, Body.BYTES, 4),
-    /** Nothing else was sent for a while: nanoseconds of the sender's clock. */
+    /** A keep-alive of an idle connection: nanoseconds of the sender's clock. */
     PING(0x04, Family.LINK, Body.NONE, 8),
     /** Answer to {@link #PING}: its number. */
     PONG(0x05, Family.LINK, Body.NONE, 8),
@@ -27,11 +27,11 @@ public enum FrameKind {
     HEARTBEAT(0x16, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** Round, sent, verified. */
     HEARTBEAT_REPLY(0x17, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** {@link #HEARTBEAT} that binds its receiver: round, commit, sent. */
+    /** A {@link #HEARTBEAT} that requests a lease: round, commit, sent. */
     BINDING_HEARTBEAT(0x18, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** {@link #HEARTBEAT} that asks its receiver to need no more of them: round, commit, sent. */
+    /** A {@link #HEARTBEAT} that proposes quiescence: round, commit, sent. */
     RESTING_HEARTBEAT(0x19, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** {@link #HEARTBEAT_REPLY} of a follower that needs no more heartbeats: round, sent, verified. */
+    /** A {@link #HEARTBEAT_REPLY} that accepts quiescence: round, sent, verified. */
     RESTING_REPLY(0x1A, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** Round, last index, last term. */
     PRE_VOTE(0x20, Family.MESSAGE, Body.NONE, 8, 8, 8),
@@ -41,11 +41,11 @@ public enum FrameKind {
     PRE_VOTE_REPLY(0x22, Family.MESSAGE, Body.NONE, 8, 1),
     /** Round, granted. */
     VOTE_REPLY(0x23, Family.MESSAGE, Body.NONE, 8, 1),
-    /** Round, last index, last term: a vote that the leader itself has asked for. */
+    /** A vote request during a leadership transfer: round, last index, last term. */
     ASKED_VOTE(0x24, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** Last index, last term. */
     TIMEOUT_NOW(0x25, Family.MESSAGE, Body.NONE, 8, 8),
-    /** Read. */
+    /** The id of the read. */
     READ_INDEX(0x30, Family.MESSAGE, Body.NONE, 8),
     /** Read, granted, index. */
     READ_INDEX_REPLY(0x31, Family.MESSAGE, Body.NONE, 8, 1, 8),
@@ -164,11 +164,7 @@ public enum FrameKind {
         return code;
     }
 
-    /**
-     * Who it is for.
-     *
-     * @return the family
-     */
+    /** Returns the layer that handles this kind. */
     public Family family() {
         return family;
     }

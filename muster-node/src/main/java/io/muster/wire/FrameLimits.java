@@ -13,7 +13,7 @@ import io.muster.record.RecordFormat;
 public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** No frame is ever longer: 64 MiB. */
     public static final int FRAME_BYTES_MAX = 64 << 20;
-    /** What headers may add to an entry. */
+    /** The most bytes that headers add to an entry. */
     public static final int ROOM = 4 << 10;
     /** Terms and indexes stay below this. */
     public static final long NUMBER_LIMIT = 1L << 62;
@@ -47,12 +47,7 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
         return term >= 0 && term < NUMBER_LIMIT && (term <= RECOVERY_TERM_MAX || term - ownTerm <= TERM_JUMP);
     }
 
-    /**
-     * The same limits at a later time.
-     *
-     * @param term highest term of this node now
-     * @return the limits
-     */
+    /** Returns these limits with a new highest term of this node. */
     public FrameLimits withOwnTerm(long term) {
         return term == ownTerm ? this : new FrameLimits(frameBytes, entryBytes, term);
     }

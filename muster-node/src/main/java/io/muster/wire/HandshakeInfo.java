@@ -21,7 +21,7 @@ import java.util.Set;
  * @param witness whether it stores the log but no state
  * @param yourData the directory id that it has recorded for the receiver, or 0; if both sides have recorded different
  *     ids for each other, they belong to different clusters
- * @param labels its configured labels
+ * @param labels its current labels
  * @param lives the incarnations of earlier starts with that directory, newest first, as many as it remembers; a peer
  *     that has met one can tell whether the data is still the same
  * @param commands the numbers of the commands that its build can apply (see
@@ -46,7 +46,7 @@ public record HandshakeInfo(
         Set<Integer> commands,
         boolean requests,
         long clockMillis) {
-    /** Most commands that a node tells of: so many fit into a handshake beside all else, but for {@link #members}. */
+    /** The most commands that a node reports. They fit into a handshake beside all fields except {@link #members}. */
     public static final int COMMANDS_MAX = 350;
 
     /** Longest sum of the addresses of members, in characters. */
@@ -56,20 +56,20 @@ public record HandshakeInfo(
 
     /** The membership that a node requests. */
     public enum Wish {
-        /** Nothing: it is a member, or only asks who is there. */
+        /** No request: the node is a member, or only probes an address. */
         NOTHING(0),
         /** To receive the log. */
         LEARNER(1),
         /** To receive the log, and to vote as soon as it holds it. */
         VOTER(2),
-        /** To be taken in again: it has lost data, and neither votes nor leads before that. */
+        /** Readmission after a loss of data. The node neither votes nor leads until then. */
         AGAIN(3),
         /**
-         * To receive the log: it has never had one, and was taken for a member that has lost its own. Neither votes nor
-         * leads before that.
+         * To join as a learner. The node never had a log, but was taken for a member that has lost its data. It neither
+         * votes nor leads until it is admitted.
          */
         LEARNER_ANEW(4),
-        /** The same, and to vote as soon as it holds the log. */
+        /** Like {@link #LEARNER_ANEW}, and to vote once it has caught up. */
         VOTER_ANEW(5);
 
         private final int code;
@@ -82,43 +82,27 @@ public record HandshakeInfo(
             return code;
         }
 
-        /**
-         * Whether it has lost data, or was told so.
-         *
-         * @return true for those that have no say before they are taken in
-         */
+        /** Returns whether the node is quarantined until it is admitted or readmitted. */
         public boolean again() {
             return this == AGAIN || anew();
         }
 
-        /**
-         * Whether it was told so, and has never been a member with the data that it has.
-         *
-         * @return true for those that join all the same
-         */
+        /** Returns whether the node is quarantined but was never a member with its current data. */
         public boolean anew() {
             return this == LEARNER_ANEW || this == VOTER_ANEW;
         }
 
-        /**
-         * Whether it wants to be taken in by groups that it is no member of.
-         *
-         * @return false for members, also for those that have lost their data
-         */
+        /** Returns whether the node asks to join groups. This is false for members, even after a loss of data. */
         public boolean joins() {
             return this == LEARNER || this == VOTER || anew();
         }
 
-        /**
-         * Whether it wants to vote one day.
-         *
-         * @return false for learners, and for who wants nothing
-         */
+        /** Returns whether the node asks to join as a voter. */
         public boolean votes() {
             return this == VOTER || this == VOTER_ANEW;
         }
 
-        /** What a later version wishes is nothing to this one. */
+        /** Returns {@link #NOTHING} for a code of a later version. */
         static Wish of(long code) {
             for (Wish each : values()) {
                 if (each.code == code) {
@@ -129,11 +113,11 @@ public record HandshakeInfo(
         }
     }
 
-    /** What a node says that has nothing to say. */
+    /** The value for a node that reports nothing. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
             0, 0, "", 1, Wish.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
 
-    /** Copies the lists; checks what strangers say. */
+    /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {
         members = List.copyOf(members);
         labels = List.copyOf(labels);

@@ -17,7 +17,7 @@ package io.muster.wire;
  * @param heartbeatMillis its heartbeat interval
  * @param electionMillis its election timeout
  * @param schema fingerprint of its commands, 0 if it has none to compare
- * @param passport what it says of its data
+ * @param passport the description of its data directory and role
  */
 public record Hello(
         int versionMin,
@@ -44,7 +44,7 @@ public record Hello(
     /** Longest node id and cluster name, in characters. */
     public static final int NAME_MAX = 255;
 
-    /** Checks what every hello must obey, our own and those of strangers. */
+    /** Validates the values, which may come from an untrusted peer. */
     public Hello {
         if (versionMin < 1 || versionMax < versionMin) {
             throw new IllegalArgumentException("wire versions " + versionMin + " to " + versionMax);
@@ -63,12 +63,7 @@ public record Hello(
         }
     }
 
-    /**
-     * The same with a passport.
-     *
-     * @param shown what the node says of its data
-     * @return the whole hello
-     */
+    /** Returns this hello with the node's description of its data directory and role. */
     public Hello with(HandshakeInfo shown) {
         return new Hello(
                 versionMin,

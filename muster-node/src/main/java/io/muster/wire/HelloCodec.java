@@ -36,13 +36,7 @@ public final class HelloCodec {
 
     private HelloCodec() {}
 
-    /**
-     * Writes a handshake.
-     *
-     * @param hello what to say
-     * @param kind {@link FrameKind#HELLO} or {@link FrameKind#HELLO_OK}
-     * @return the frame, ready to be read
-     */
+    /** Encodes a handshake as {@link FrameKind#HELLO} or {@link FrameKind#HELLO_OK}, ready to be read. */
     public static ByteBuffer encode(Hello hello, FrameKind kind) {
         byte[] map = map(hello);
         int size = kind.headerBytes() + map.length;
@@ -85,7 +79,7 @@ public final class HelloCodec {
         return packer.toByteArray();
     }
 
-    /** How many keys stand there only if they say something. */
+    /** Counts the optional keys that have a value. */
     private static int more(HandshakeInfo passport) {
         return (passport.namedAt() > 0 ? 1 : 0)
                 + (passport.voters() > 0 ? 1 : 0)
@@ -163,7 +157,6 @@ public final class HelloCodec {
      * Reads and consumes a handshake.
      *
      * @param frame one whole frame, with its length prefix
-     * @return what it says
      * @throws FrameException if it is no valid handshake
      */
     public static Hello decode(ByteBuffer frame) {

@@ -47,7 +47,7 @@ public final class LinkFrames {
      * The number in a ping or a pong; consumes the frame.
      *
      * @param frame one whole frame
-     * @param limits what it may claim
+     * @param limits the limits for its sizes and term
      * @return the number
      * @throws FrameException if it is no valid frame of the link
      */
@@ -87,7 +87,7 @@ public final class LinkFrames {
      * Reads and consumes a goodbye.
      *
      * @param frame one whole frame
-     * @param limits what it may claim
+     * @param limits the limits for its sizes and term
      * @return the reason; control characters of the text are replaced, since it goes to a log
      * @throws FrameException if it is no valid goodbye
      */
@@ -100,12 +100,7 @@ public final class LinkFrames {
         return new Goodbye(code, printable(new String(text, StandardCharsets.UTF_8)));
     }
 
-    /**
-     * Text of a stranger, made harmless for a log.
-     *
-     * @param text anything
-     * @return the same with every control character replaced by a question mark
-     */
+    /** Replaces each control character of an untrusted text with a question mark, so that it can be logged. */
     public static String printable(String text) {
         StringBuilder result = new StringBuilder(text.length());
         text.codePoints()

@@ -200,7 +200,7 @@ final class MessageFrames {
                 kind == FrameKind.RESTING_HEARTBEAT);
     }
 
-    /** An id in a message of some term: nobody's log holds an entry of a term that its owner has not reached. */
+    /** Reads an entry id, whose term must not exceed that of its message. */
     private static EntryId id(ByteBuffer frame, long term) {
         return id(FixedPack.number(frame), FixedPack.number(frame), term);
     }
@@ -285,7 +285,7 @@ final class MessageFrames {
         return entry;
     }
 
-    /** The core goes by them at once, so nothing that is no configuration may get there. */
+    /** Validates a configuration, because the core uses it without a further check. */
     static void checkMembers(Payload members, EntryId last) {
         try {
             Membership.decode(members);
