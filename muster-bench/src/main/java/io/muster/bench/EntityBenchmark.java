@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class EntityBenchmark {
     private static final int CALLERS = 256;
-    
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The entity: a saved sum. */
@@ -117,7 +117,8 @@ public final class EntityBenchmark {
             String id = "sum-" + caller;
             return () -> bean.add(id, 1);
         };
-        Rounds.warmUp("the bean", () -> load(plain, Duration.ofSeconds(1))); Rounds.warmUp("the entities", () -> load(entity, Duration.ofSeconds(1)));
+        Rounds.warmUp("the bean", () -> load(plain, Duration.ofSeconds(1)));
+        Rounds.warmUp("the entities", () -> load(entity, Duration.ofSeconds(1)));
         List<Double> ratios = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             boolean entityFirst = round % 2 == 0;

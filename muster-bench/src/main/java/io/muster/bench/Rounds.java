@@ -1,11 +1,11 @@
 package io.muster.bench;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
 
 /** Warms up a measurement in this process, and summarizes its rounds. */
 final class Rounds {
@@ -30,12 +30,18 @@ final class Rounds {
             series.add(second.call().longValue());
             quiet = compilers.getTotalCompilationTime() - before < 100 ? quiet + 1 : 0;
         }
-        System.out.println("warm-up of " + name + (quiet >= SETTLED_SECONDS ? "" : ", still compiling") + ": " + series);
+        System.out.println(
+                "warm-up of " + name + (quiet >= SETTLED_SECONDS ? "" : ", still compiling") + ": " + series);
     }
 
     /** Returns the median with the range. */
     static String summary(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
-        return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", sorted.get((sorted.size() - 1) / 2), sorted.getFirst(), sorted.getLast());
+        return String.format(
+                Locale.ROOT,
+                "%.2f (%.2f to %.2f)",
+                sorted.get((sorted.size() - 1) / 2),
+                sorted.getFirst(),
+                sorted.getLast());
     }
 }

@@ -55,10 +55,18 @@ final class WorkflowBenchmark {
                 Duration.ofSeconds(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3));
         try (var muster = new MusterWorkflows(Path.of(arguments[0], "workflows-" + System.currentTimeMillis()))) {
             try (WorkflowRunner peer = other.call()) {
-                for (WorkflowRunner engine : List.of(peer, muster)) { Rounds.warmUp(engine.name(), () -> benchmark.load(engine, CONCURRENT, Duration.ofSeconds(1)).perSecond()); }
-benchmark.compare(muster, peer, CONCURRENT); benchmark.compare(muster, peer, 1); }
+                for (WorkflowRunner engine : List.of(peer, muster)) {
+                    Rounds.warmUp(engine.name(), () -> benchmark
+                            .load(engine, CONCURRENT, Duration.ofSeconds(1))
+                            .perSecond());
+                }
+                benchmark.compare(muster, peer, CONCURRENT);
+                benchmark.compare(muster, peer, 1);
+            }
             // DBOS has no such steps, so they are compared only with ordinary ones.
-benchmark.load(muster.pure(), CONCURRENT, benchmark.length); benchmark.compare(muster.pure(), muster, 1); benchmark.scale(muster);
+            benchmark.load(muster.pure(), CONCURRENT, benchmark.length);
+            benchmark.compare(muster.pure(), muster, 1);
+            benchmark.scale(muster);
         }
     }
 
@@ -88,7 +96,8 @@ benchmark.load(muster.pure(), CONCURRENT, benchmark.length); benchmark.compare(m
                 callers,
                 muster.name(),
                 peer.name(),
-                Rounds.summary(rates), Rounds.summary(latencies));
+                Rounds.summary(rates),
+                Rounds.summary(latencies));
     }
 
     private static String describe(WorkflowRunner engine, Sample sample) {
@@ -109,7 +118,9 @@ benchmark.load(muster.pure(), CONCURRENT, benchmark.length); benchmark.compare(m
                 Locale.ROOT,
                 "ten times the open workflows: heap %.2f, time per step %s%n",
                 (double) large.bytes() / small.bytes(),
-                Rounds.summary(large.microsPerStep().stream().map(micros -> micros / median(small.microsPerStep())).toList()));
+                Rounds.summary(large.microsPerStep().stream()
+                        .map(micros -> micros / median(small.microsPerStep()))
+                        .toList()));
     }
 
     private Cost cost(MusterWorkflows muster, long count, long base) throws InterruptedException, ExecutionException {
@@ -122,12 +133,16 @@ benchmark.load(muster.pure(), CONCURRENT, benchmark.length); benchmark.compare(m
         });
         open = count;
         long bytes = settledHeap(muster) - base;
-        List<Double> micros = new ArrayList<>(); for (int round = 0; round < rounds; round++) { micros.add(load(muster, 1, length).medianMillis() * 1000 / WorkflowRunner.STEPS); }
+        List<Double> micros = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            micros.add(load(muster, 1, length).medianMillis() * 1000 / WorkflowRunner.STEPS);
+        }
         System.out.printf(
                 Locale.ROOT,
                 "%d open: %.1f MB more heap on three nodes together, %s us per step%n",
                 count,
-                bytes / 1e6, Rounds.summary(micros));
+                bytes / 1e6,
+                Rounds.summary(micros));
         return new Cost(bytes, micros);
     }
 

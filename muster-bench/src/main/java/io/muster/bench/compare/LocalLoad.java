@@ -1,7 +1,7 @@
 package io.muster.bench.compare;
 
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -50,7 +50,8 @@ final class LocalLoad {
             List<Long> series = series(calls, length);
             long measured = calls.sum() - before;
             long nanos = System.nanoTime() - start;
-            stop.set(true); System.err.println(Instant.now() + " " + scenario.key() + ", calls in each second: " + series);
+            stop.set(true);
+            System.err.println(Instant.now() + " " + scenario.key() + ", calls in each second: " + series);
             try {
                 for (Future<?> caller : callers) {
                     caller.get(Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -63,12 +64,17 @@ final class LocalLoad {
     }
 
     /** Waits, and returns the calls of each second. The node's log keeps them, to explain a slow round. */
-private static List<Long> series(LongAdder calls, Duration length) throws InterruptedException {
- List<Long> series = new ArrayList<>();
- for (long left = length.toMillis(); left > 0; left -= 1000) { long before = calls.sum(); Thread.sleep(Math.min(left, 1000)); series.add(calls.sum() - before); }
- return series; }
+    private static List<Long> series(LongAdder calls, Duration length) throws InterruptedException {
+        List<Long> series = new ArrayList<>();
+        for (long left = length.toMillis(); left > 0; left -= 1000) {
+            long before = calls.sum();
+            Thread.sleep(Math.min(left, 1000));
+            series.add(calls.sum() - before);
+        }
+        return series;
+    }
 
-/** Measures latency from the planned start of each write, so that a stall also counts for the writes it delays. */
+    /** Measures latency from the planned start of each write, so that a stall also counts for the writes it delays. */
     static Sample openLoop(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {
         Histogram latencies = new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
         SplittableRandom random = new SplittableRandom(SEED);

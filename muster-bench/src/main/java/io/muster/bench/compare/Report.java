@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 final class Report {
     static final String SAMPLES = "samples.csv";
 
-    private static final List<Entrant> CHARTED = List.of(Entrant.BEAN, Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
-private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
+    private static final List<Entrant> CHARTED =
+            List.of(Entrant.BEAN, Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
+    private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
 
     private final Results results;
     private final StringBuilder text = new StringBuilder();
@@ -27,7 +28,9 @@ private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGR
         Report report = new Report(results);
         report.text.append("    ").append(command.strip()).append("\n\n").append(machine(directory));
         report.text.append(" Medians of ").append(results.rounds()).append(" rounds.\n");
-        report.bean(); report.throughput(); report.floor();
+        report.bean();
+        report.throughput();
+        report.floor();
         report.latency();
         Files.writeString(directory.resolve("comparison.md"), report.text);
         List<Scenario> closed =
@@ -35,7 +38,11 @@ private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGR
         Files.writeString(
                 directory.resolve("writes.svg"),
                 BarChart.draw(
-                        "Durable writes per second", results, CHARTED, closed.stream().filter(each ->
+                        "Durable writes per second",
+                        results,
+                        CHARTED,
+                        closed.stream()
+                                .filter(each ->
                                         !each.reads() && each.bytes() == 16 && each.origin() == Scenario.Origin.LEADER)
                                 .toList()));
         Files.writeString(
@@ -83,17 +90,28 @@ private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGR
         });
     }
 
-    private Stream<Scenario> measured(Entrant entrant) { return closedLoops().filter(each -> results.entrants(each).contains(entrant)); }
+    private Stream<Scenario> measured(Entrant entrant) {
+        return closedLoops().filter(each -> results.entrants(each).contains(entrant));
+    }
 
-private void bean() {
- head(List.of("Calls per second", "Bean", "Bean / best peer", "Bean / plain API"));
- measured(Entrant.BEAN).forEach(scenario -> row(List.of(scenario.title(), number(results.values(Entrant.BEAN, scenario, Sample::perSecond)), ratio(results.ratios(Entrant.BEAN, scenario, Entrant::isPeer)), ratio(results.ratios(Entrant.BEAN, scenario, Entrant.MUSTER::equals)))));
-}
+    private void bean() {
+        head(List.of("Calls per second", "Bean", "Bean / best peer", "Bean / plain API"));
+        measured(Entrant.BEAN)
+                .forEach(scenario -> row(List.of(
+                        scenario.title(),
+                        number(results.values(Entrant.BEAN, scenario, Sample::perSecond)),
+                        ratio(results.ratios(Entrant.BEAN, scenario, Entrant::isPeer)),
+                        ratio(results.ratios(Entrant.BEAN, scenario, Entrant.MUSTER::equals)))));
+    }
 
-private void floor() {
- head(List.of("Calls per second", "Floor", "Muster / floor"));
- measured(Entrant.FLOOR).forEach(scenario -> row(List.of(scenario.title(), number(results.values(Entrant.FLOOR, scenario, Sample::perSecond)), ratio(results.ratios(Entrant.MUSTER, scenario, Entrant.FLOOR::equals)))));
-}
+    private void floor() {
+        head(List.of("Calls per second", "Floor", "Muster / floor"));
+        measured(Entrant.FLOOR)
+                .forEach(scenario -> row(List.of(
+                        scenario.title(),
+                        number(results.values(Entrant.FLOOR, scenario, Sample::perSecond)),
+                        ratio(results.ratios(Entrant.MUSTER, scenario, Entrant.FLOOR::equals)))));
+    }
 
     private void latency() {
         for (Scenario scenario : Scenario.ALL) {
@@ -135,6 +153,7 @@ private void floor() {
                         "%.2f (%.2f to %.2f)%s",
                         series.median(),
                         series.values().getFirst(),
-                        series.values().getLast(), series.values().getFirst() <= 1 && series.values().getLast() >= 1 ? ", level" : "");
+                        series.values().getLast(),
+                        series.values().getFirst() <= 1 && series.values().getLast() >= 1 ? ", level" : "");
     }
 }
