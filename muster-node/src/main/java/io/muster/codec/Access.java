@@ -70,7 +70,7 @@ final class Access {
         };
     }
 
-    /** Also for final fields of classes: values of a class are rebuilt like those of a record. */
+    /** Returns a setter that also sets final fields, which decoding must restore. */
     static Setter setter(Field field) {
         MethodHandle set = open(field, LOOKUP::unreflectSetter)
                 .asType(MethodType.methodType(void.class, Object.class, Object.class));

@@ -30,17 +30,16 @@ public final class ArgumentsCodec {
         this.parameters = List.copyOf(parameters);
     }
 
-    /** Number of parameters. */
+    /** Returns the number of parameters. */
     public int count() {
         return parameters.size();
     }
 
     /**
-     * Encodes the arguments of a call. Equal arguments give equal bytes in every JVM, which is how the repetition of a
-     * call under an idempotency key is known for one.
+     * Encodes the arguments of a call. Equal arguments give equal bytes in every JVM, so a repeated call under an
+     * idempotency key can be recognized.
      *
-     * @param arguments one per parameter
-     * @throws NotEncodableException if one breaks a rule that its type cannot express; nothing has left the caller
+     * @throws NotEncodableException if a value cannot be encoded; nothing has been sent
      */
     public byte[] encode(@Nullable Object[] arguments) {
         return encode(arguments, SortOrders.Policy.REFUSE);
@@ -89,11 +88,7 @@ public final class ArgumentsCodec {
         return arguments;
     }
 
-    /**
-     * A fingerprint of the arguments; see {@link TypeCodec#digest}.
-     *
-     * @param arguments one per parameter
-     */
+    /** Returns a digest of the arguments; see {@link TypeCodec#digest}. */
     public long digest(@Nullable Object[] arguments) {
         checkCount(arguments);
         long sum = arguments.length;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes arrays other than {@code byte[]}. */
 record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object> {
-    /** Room made before elements arrive; more follows them, so that a lie about the count costs nothing. */
+    /** The largest initial length. The array then grows with its elements, because the count may be false. */
     static final int TRUSTED = 1024;
 
     @Override

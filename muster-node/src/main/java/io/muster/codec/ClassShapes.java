@@ -147,7 +147,7 @@ final class ClassShapes {
                                 owned.shape(builder, place))
                         .sensitiveIf(field.isAnnotationPresent(Sensitive.class)));
             }
-            // The JVM promises no order of fields; this one is the same everywhere.
+            // Reflection returns fields in no defined order.
             members.sort(Comparator.comparing(Members.Member::name));
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
@@ -206,7 +206,7 @@ final class ClassShapes {
 
     private void collect(Resolved parent, Place place, Map<Class<?>, Shape<Object>> variants) {
         if (!Modifier.isAbstract(parent.raw().getModifiers())) {
-            // Not under the name of the type: whoever refers to the type means the sum.
+            // This shape is not shared, because other references to the type mean all its variants.
             variants.put(
                     parent.raw(),
                     needsArguments(parent.raw())

@@ -17,13 +17,13 @@ public record CodecProblem(Kind kind, String path, String reason, String advice)
     public enum Kind {
         /** A class that has no encoding: resources, threads, JDK types outside the table. */
         NOT_ENCODABLE,
-        /** Two things that the encoding would have to tell apart by one and the same name. */
+        /** Two members, constants or variants that have the same stored name. */
         DUPLICATE_SIMPLE_NAME,
         /**
          * A type that is not closed: raw, {@code Object}, a wildcard without bound, an interface that is not sealed.
          */
         OPEN_TYPE,
-        /** A class that cannot be built again, since it has no constructor for it. */
+        /** A class without a constructor that the decoder can use. */
         NO_CONSTRUCTOR
     }
 

@@ -27,16 +27,12 @@ public final class Codecs {
     private final @Nullable JsonTypes json;
     private @Nullable Codecs original;
 
-    /** With the {@link ValueCodec}s that the context class loader finds. */
+    /** Creates an instance with the {@link ValueCodec}s that the context class loader finds. */
     public Codecs() {
         this(found());
     }
 
-    /**
-     * With these codecs of foreign types.
-     *
-     * @param valueCodecs one per type
-     */
+    /** Creates an instance with the given value codecs, of which there may be one for each type. */
     public Codecs(Iterable<? extends ValueCodec<?>> valueCodecs) {
         json = new JsonTypes();
         for (ValueCodec<?> codec : valueCodecs) {
@@ -75,11 +71,9 @@ public final class Codecs {
     }
 
     /**
-     * The codec of a type.
+     * Returns the codec of a type.
      *
-     * @param type the type from a generic signature
-     * @param where how to call the place of the type in messages, for example {@code Stock.receive: parameter order}
-     * @param <T> the type
+     * @param where its location for messages, such as {@code Stock.receive: parameter order}
      * @throws NotEncodableException with all {@link #problems}
      */
     @SuppressWarnings("unchecked")
@@ -92,13 +86,7 @@ public final class Codecs {
         return new TypeCodec<>(type, where, (Shape<T>) shape);
     }
 
-    /**
-     * Everything that keeps a type from having a codec.
-     *
-     * @param type the type from a generic signature
-     * @param where how to call the place of the type in the paths
-     * @return empty if {@link #of(Type, String)} would succeed
-     */
+    /** Returns the reasons why a type has no codec; empty if {@link #of(Type, String)} would succeed. */
     public List<CodecProblem> problems(Type type, String where) {
         List<CodecProblem> problems = new ArrayList<>();
         shape(type, where, problems);
@@ -116,7 +104,7 @@ public final class Codecs {
         return new ShapeBuilder(known, foreign, json);
     }
 
-    /** Shares what a builder made if all of it is sound, and reports what is not. */
+    /** Collects the builder's problems. If it has none, caches its shapes. */
     void keep(ShapeBuilder builder, List<CodecProblem> problems) {
         if (builder.problems().isEmpty()) {
             known.putAll(builder.fresh());
@@ -125,11 +113,9 @@ public final class Codecs {
     }
 
     /**
-     * The codec of a method's arguments.
+     * Returns the codec of a method's arguments.
      *
-     * @param types their generic types
-     * @param names their names, for messages
-     * @param where the method, for example {@code Stock.receive}
+     * @param where the method, such as {@code Stock.receive}
      * @throws NotEncodableException with the problems of all parameters
      */
     public ArgumentsCodec arguments(Type[] types, String[] names, String where) {
@@ -190,12 +176,11 @@ public final class Codecs {
     }
 
     /**
-     * The state of a kind of objects. Never fails: what cannot be encoded is in {@link ObjectState#problems}.
+     * Finds the state fields of a class and its superclasses. Unsupported fields appear in {@link
+     * ObjectState#problems}.
      *
-     * @param type the class; fields of its parents count too
-     * @param isState false for fields that are not state, such as injected ones; static and transient ones are not
-     *     asked about
-     * @param where how to call the place in messages; may be empty, since the fields name their class
+     * @param isState excludes fields such as injected ones; it is not called for static and transient fields
+     * @param where the location for messages; may be empty, since the fields name their class
      */
     public ObjectState of(Class<?> type, Predicate<Field> isState, String where) {
         return ObjectState.build(this, type, isState, where);

@@ -35,7 +35,7 @@ final class CollectionForms {
     private static final byte[] ONE_PAIR = {(byte) 0x81};
     private static final byte[] TWO_ELEMENTS = {(byte) 0x92};
 
-    /** True for classes that override something of a collection of the JDK, as a map with a bound does. */
+    /** True for subclasses that change the behavior of a JDK collection, such as a bounded map. */
     private static final ClassValue<Boolean> BEHAVES = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -47,7 +47,7 @@ final class CollectionForms {
                                 && !Modifier.isStatic(method.getModifiers())
                                 && !Modifier.isPrivate(method.getModifiers()));
             }
-            // whoever begins with AbstractMap, say, has to write all of it, and most do what any map does
+            // A subclass of an abstract class such as AbstractMap must override methods, and usually behaves normally.
             return overrides && at != Object.class && !Modifier.isAbstract(at.getModifiers());
         }
     };
@@ -87,7 +87,7 @@ final class CollectionForms {
 
     private CollectionForms() {}
 
-    /** Opens a collection of which the reader would make another one. */
+    /** Writes the form of a collection if the decoder would otherwise create another class or order. */
     static void begin(
             Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
@@ -98,7 +98,7 @@ final class CollectionForms {
         }
     }
 
-    /** Opens a map of which the reader would make another one. */
+    /** Writes the form of a map if the decoder would otherwise create another class or order. */
     static void begin(
             Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
@@ -165,7 +165,7 @@ final class CollectionForms {
         return known ? name + order.suffix : null;
     }
 
-    /** The empty collection that the bytes ask for; null if they leave it to the reader. */
+    /** Reads a form and returns its empty collection, or null if no form is stored or it does not fit the type. */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Collection<Object> collection(Unpacker in, Class<?> declared, Shape<Object> elements) {
         if (!in.exact() || !in.skips(ONE_PAIR)) {
@@ -181,7 +181,7 @@ final class CollectionForms {
         return declared.isInstance(made) ? made : null;
     }
 
-    /** The empty map that the bytes ask for; null if they leave it to the reader. */
+    /** Reads a form and returns its empty map, or null if no form is stored or it does not fit the type. */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Map<Object, Object> map(Unpacker in, Class<?> declared, Shape<Object> keys) {
         if (!in.exact() || !in.skips(TWO_ELEMENTS)) {
@@ -197,7 +197,7 @@ final class CollectionForms {
         return declared.isInstance(made) ? made : null;
     }
 
-    @SuppressWarnings("unchecked") // it compares what it compared before
+    @SuppressWarnings("unchecked") // the encoded collection used this comparator for the same elements
     private static <C> C make(Unpacker in, String form, Map<String, Containers.Kind<C>> kinds) {
         for (Order order : Order.values()) {
             Containers.Kind<C> kind = form.endsWith(order.suffix)

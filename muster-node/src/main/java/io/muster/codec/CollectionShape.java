@@ -89,7 +89,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         return fill(in, kind.make().apply(Containers.comparator(made)));
     }
 
-    /** What takes no content is a constant of the code. */
+    /** An unmodifiable collection in a final field is a constant, so there is nothing to restore. */
     @Override
     public boolean move(Collection<Object> value, Collection<Object> kept) {
         return true;

@@ -51,8 +51,8 @@ final class Containers {
     static final Map<Class<?>, Kind<Map<Object, Object>>> MAPS = new HashMap<>();
 
     /**
-     * False for the collections of the JDK that never change, as {@code List.of()} makes them: a default that many
-     * objects hold, and some of them say nothing when they are cleared.
+     * False for the JDK's unmodifiable collections, such as {@code List.of()}. Many objects may share one, and some of
+     * them accept {@code clear} without an exception.
      */
     private static final ClassValue<Boolean> CHANGES = new ClassValue<>() {
         @Override
@@ -75,8 +75,8 @@ final class Containers {
             LargeMap.class.getName());
 
     /**
-     * True for those that are made of hash tables. What stands behind a view, as of {@code unmodifiableSet}, nobody can
-     * see: its order may mean something.
+     * True for collections that are backed by a hash table. False for a wrapper such as {@code unmodifiableSet}, whose
+     * hidden delegate may have a meaningful order.
      */
     private static final ClassValue<Boolean> NO_ORDER = new ClassValue<>() {
         @Override
@@ -85,7 +85,7 @@ final class Containers {
                 return false;
             }
             for (Class<?> at = type; at != null; at = at.getSuperclass()) {
-                // of AbstractMap there are the keys and values of maps that never change
+                // The nested classes of AbstractMap are the key and value views of immutable maps.
                 if (HASH_TABLES.contains(at.getNestHost().getName())) {
                     return at != AbstractMap.class;
                 }
@@ -154,7 +154,7 @@ final class Containers {
         collection(
                 Kind.of(c -> new ConcurrentLinkedDeque<>(), Trait.ORDERED, Trait.NO_NULLS),
                 ConcurrentLinkedDeque.class);
-        // Its inner order tells of its history, its content does not.
+        // The iteration order of a heap depends on its history, so the digest ignores it.
         collection(Kind.of(PriorityQueue::new, Trait.SORTED, Trait.NO_NULLS), PriorityQueue.class);
     }
 
@@ -215,12 +215,12 @@ final class Containers {
         return (Comparator<Object>) found;
     }
 
-    /** Whether the order of a collection or map tells of nothing but what was in it before, or of this JVM. */
+    /** Returns whether the iteration order of a container is arbitrary, as that of a hash table is. */
     static boolean hasNoOrder(Object container) {
         return NO_ORDER.get(container.getClass());
     }
 
-    /** Empties a collection or map by {@code clear}, and says whether it can be filled now. */
+    /** Clears a container, and returns false if it is unmodifiable. */
     static boolean emptied(Object container, Runnable clear) {
         if (!CHANGES.get(container.getClass())) {
             return false;

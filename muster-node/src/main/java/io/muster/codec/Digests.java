@@ -25,7 +25,7 @@ final class Digests {
         return z ^ (z >>> 31);
     }
 
-    /** One more element of a sequence; order counts. */
+    /** Adds an element to the digest of a sequence. The result depends on the order. */
     static long then(long sum, long digest) {
         return mix(sum * GOLDEN + digest);
     }
@@ -59,7 +59,7 @@ final class Digests {
         return sum;
     }
 
-    /** The depth below {@code depth}; where {@link Packer} would refuse, so does this. */
+    /** Returns {@code depth + 1}, and enforces the same depth limit as {@link Packer}. */
     static int below(int depth) {
         if (depth >= Packer.DEPTH_MAX) {
             throw Packer.tooDeep();

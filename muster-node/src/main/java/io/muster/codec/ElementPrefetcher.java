@@ -12,28 +12,31 @@ final class ElementPrefetcher {
 
     private final @Nullable Object[] gathered;
     private int size;
-    // where what is written for each of them begins; empty if they stay as they come
+    // The offset of each encoded element; empty if the elements are not sorted.
     private final int[] begins;
     private int begun;
 
     /**
-     * For a collection.
+     * Creates a prefetcher for one collection.
      *
-     * @param places how many objects it holds; a map has two for each entry
-     * @param sorted how many elements or entries {@link #sort} will put in order; 0 if they stay as they come
+     * @param places the number of objects; a map has two for each entry
+     * @param sorted the number of elements or entries that {@link #sort} orders, or 0 to keep their order
      */
     ElementPrefetcher(long places, int sorted) {
         gathered = new @Nullable Object[(int) Math.max(2, Math.min(AT_ONCE, places))];
         begins = new int[sorted];
     }
 
-    /** Adds an element, and says whether it is time to write them. */
+    /** Adds an element, and returns whether the batch is full. */
     boolean add(@Nullable Object element) {
         gathered[size++] = element;
         return size == gathered.length;
     }
 
-    /** Fetches all from memory, and makes room for their text: a result that nobody needs would not be computed. */
+    /**
+     * Loads the batch into the CPU cache, and returns its size. Reserving space for the strings keeps the JIT compiler
+     * from removing the loads.
+     */
     int fetch(Packer out) {
         int chars = 0;
         for (int i = 0; i < size; i++) {
@@ -47,14 +50,14 @@ final class ElementPrefetcher {
         return count;
     }
 
-    /** The next element or entry is about to be written. */
+    /** Records the offset of the next element or entry. */
     void begin(Packer out) {
         if (begun < begins.length) {
             begins[begun++] = out.size();
         }
     }
 
-    /** All are written. */
+    /** Sorts the encoded elements, after the last one has been written. */
     void sort(Packer out) {
         if (begins.length > 1) {
             out.sort(begins);

@@ -43,7 +43,7 @@ public final class FailureCodec {
             RejectedExecutionException.class,
             DateTimeException.class);
 
-    /** The same for all methods, so looked into once. */
+    /** Built once, because all methods share these types. */
     private static final Map<String, FailureType> COMMON_TYPES = common();
 
     /** The key of the status among the fields. No field has this name, so earlier releases skip it. */
@@ -85,16 +85,12 @@ public final class FailureCodec {
         return types;
     }
 
-    /** Declared types that will arrive as {@link UnknownFailure}, and fields that will not travel: warnings. */
+    /** Returns warnings about types that decode as {@link UnknownFailure}, and about fields that are omitted. */
     public List<CodecProblem> problems() {
         return problems;
     }
 
-    /**
-     * Encodes an exception; always succeeds: fields that cannot be encoded are left out.
-     *
-     * @param thrown the exception
-     */
+    /** Encodes an exception. This never fails: unsupported fields are omitted. */
     public byte[] encode(Throwable thrown) {
         return encode(thrown, 0);
     }
@@ -198,11 +194,7 @@ public final class FailureCodec {
         }
     }
 
-    /**
-     * A fingerprint of an exception: its class, message and fields; see {@link TypeCodec#digest}.
-     *
-     * @param thrown the exception
-     */
+    /** Returns a digest of an exception's class, message and fields. */
     public long digest(Throwable thrown) {
         String message = FailureText.message(thrown);
         FailureType type = typeOf(thrown);

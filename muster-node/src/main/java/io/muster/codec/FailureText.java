@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * class loaders by identity.
  */
 final class FailureText {
-    /** Longer messages are cut: they stay in the session table until the client moves on. */
+    /** Longer messages are truncated, because the session table keeps them until the client acknowledges them. */
     static final int MESSAGE_BYTES_MAX = 8 << 10;
 
     private FailureText() {}
@@ -24,7 +24,7 @@ final class FailureText {
         try {
             message = thrown.getMessage();
         } catch (RuntimeException e) {
-            // A message that cannot be made is no message; the class still tells what happened.
+            // If getMessage fails, the class name alone describes the failure.
             return null;
         }
         return message == null || madeUp(thrown.getClass(), message) ? null : wellFormed(message);

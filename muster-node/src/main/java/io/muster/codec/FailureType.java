@@ -29,7 +29,7 @@ final class FailureType {
 
     private final Class<?> type;
     private final Members fields;
-    /** By preference; empty if it cannot be built. */
+    /** The usable constructors, best first; empty if there is none. */
     private final List<Rebuilder> rebuilders;
 
     /** A constructor, and for each parameter the index of a field, or {@link #MESSAGE} or {@link #CAUSE}. */
@@ -83,7 +83,7 @@ final class FailureType {
             return found;
         }
         Constructor<?>[] constructors = type.getDeclaredConstructors();
-        // Their order is the JVM's own affair; this one is the same everywhere.
+        // Reflection returns constructors in no defined order.
         Arrays.sort(constructors, Comparator.comparing(Constructor::toString));
         for (Constructor<?> constructor : constructors) {
             int[] sources = members.isEmpty() ? null : sources(constructor, members, types);
@@ -104,12 +104,12 @@ final class FailureType {
     private static void addPlain(List<Rebuilder> found, Class<?> type, int[] sources, Class<?>... parameters) {
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);
-            // A closed constructor of the platform is not ours to open.
+            // The module system denies access to non-public constructors of the JDK.
             if (Modifier.isPublic(constructor.getModifiers()) || !UnsupportedTypes.isPlatform(type)) {
                 found.add(new Rebuilder(Access.maker(constructor), sources, 0));
             }
         } catch (NoSuchMethodException e) {
-            // The next in the list.
+            // The caller tries the next signature.
             return;
         }
     }
@@ -161,7 +161,7 @@ final class FailureType {
             fields.write(out, thrown, null);
             return out.toByteArray();
         } catch (RuntimeException e) {
-            // The same on every replica, since the same value is there; class and message still travel.
+            // Every replica fails on the same value. The class and the message are still encoded.
             return null;
         }
     }
@@ -175,8 +175,8 @@ final class FailureType {
     }
 
     /**
-     * Builds the exception, or returns null if its own code refuses. The fields are next in {@code in}. Of several
-     * constructors the first one counts that brings the message back: one that takes a number may word its own.
+     * Reads the fields and builds the exception, or returns null if all constructors throw. Prefers the first
+     * constructor that reproduces the message, since others may compose their own.
      */
     @Nullable
     Throwable rebuild(@Nullable String message, Unpacker in) {
@@ -219,7 +219,7 @@ final class FailureType {
             }
             return made;
         } catch (RuntimeException e) {
-            // Its own checks refuse what another version allowed: better a neutral answer than another exception.
+            // The constructor rejects what another version stored. The caller then reports an UnknownFailure.
             return null;
         }
     }

@@ -15,27 +15,27 @@ import org.jspecify.annotations.Nullable;
  * therefore visits each element once, and none of a {@link io.muster.LargeMap}.
  */
 public final class Frozen implements StateWriter {
-    /** Fewer elements are packed as fast as they are held. */
+    /** Below this size, encoding a collection is as fast as copying its references. */
     static final int ELEMENTS_MIN = 1 << 10;
     /**
-     * What is packed at once, at most: it waits in memory. A state with more of that is better written to the disk
-     * right away, and the time that was lost here is a small part of what that takes.
+     * The most bytes that are encoded immediately and buffered. A larger state is written directly to disk, and the
+     * abandoned attempt costs little in comparison.
      */
     static final int BYTES_MAX = 8 << 20;
 
     private final List<Consumer<Packer>> pieces = new ArrayList<>();
     private long bytes;
-    /** What is being packed, for messages about what is found in it later. */
+    /** The location that is being encoded, for the errors of deferred parts. */
     private String place = "";
 
     private Frozen() {}
 
     /**
-     * Takes hold of a state.
+     * Captures a state.
      *
-     * @param state writes it
-     * @return null if more than 8 MiB of it would have to be packed at once
-     * @throws NotEncodableException if a value breaks a rule that its type cannot express
+     * @param state writes the state
+     * @return null if more than 8 MiB would have to be encoded immediately
+     * @throws NotEncodableException if a value cannot be encoded
      */
     public static @Nullable Frozen of(Consumer<Packer> state) {
         Frozen frozen = new Frozen();
@@ -44,7 +44,7 @@ public final class Frozen implements StateWriter {
             state.accept(out);
             out.flush();
         } catch (RuntimeException e) {
-            // perhaps a user's own code has made another one of ours
+            // Application code may have wrapped the exception that signals a full buffer.
             if (!frozen.full()) {
                 throw e;
             }
@@ -56,7 +56,7 @@ public final class Frozen implements StateWriter {
         return bytes > BYTES_MAX;
     }
 
-    /** How much was packed at once; of the rest only the elements are held. */
+    /** Returns the number of bytes that were encoded immediately. */
     long bytes() {
         return bytes;
     }

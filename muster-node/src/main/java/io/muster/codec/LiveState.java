@@ -46,7 +46,7 @@ public final class LiveState {
             }
             made[i] = fields.get(i).value(instance);
         }
-        // through a stream, since what an object starts with may be a large array
+        // A stream has no size limit, and the initial state may hold a large array.
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Packer out = new Packer(bytes);
         write(out);
@@ -57,8 +57,7 @@ public final class LiveState {
     /**
      * Writes the state.
      *
-     * @param out where to
-     * @throws NotEncodableException if a value breaks a rule that its type cannot express
+     * @throws NotEncodableException if a value cannot be encoded
      */
     public void write(Packer out) {
         // depth counts from each field, as it does for arguments and digests
@@ -77,19 +76,18 @@ public final class LiveState {
     }
 
     /**
-     * Replaces the state by what {@link #write} has written, perhaps in another version of the class. A class may have
-     * been renamed, or a field have moved to a parent: then it is known by its name alone, if that leaves no doubt.
-     * {@link RemovedMembers} decides about fields that no longer exist.
+     * Replaces the state with one that {@link #write} wrote, possibly in another version of the class. If a class was
+     * renamed or a field has moved, the field is matched by its name alone, provided that is unambiguous. {@link
+     * RemovedMembers} decides about fields that no longer exist.
      *
-     * @param in where from
-     * @throws MalformedValueException if it is no state of this class; the object is of no use then
+     * @throws MalformedValueException if the bytes are not a state of this class; the object is then unusable
      */
     public void read(Unpacker in) {
         reset();
         fill(in);
     }
 
-    /** Brings back the state that the object had at first. */
+    /** Restores the initial state of the object. */
     public void reset() {
         fill(new Unpacker(blank));
     }

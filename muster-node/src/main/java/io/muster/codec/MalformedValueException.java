@@ -27,7 +27,7 @@ public final class MalformedValueException extends RuntimeException {
         this.position = position;
     }
 
-    /** What went wrong while {@code place} was read, whatever it was. */
+    /** Wraps a failure to decode {@code place}. A failure of the stream is rethrown instead. */
     static MalformedValueException of(String place, Unpacker in, RuntimeException e) {
         if (e instanceof StreamFailedException failed) {
             throw failed;

@@ -97,9 +97,9 @@ final class Members {
     }
 
     /**
-     * Writes all parts.
+     * Writes all members.
      *
-     * @param made an instance as its constructor makes it, if the reader will have one
+     * @param made a newly constructed instance, if the decoder will refill one
      */
     void write(Packer out, Object target, @Nullable Object made) {
         Member[] present = present(target);
@@ -133,7 +133,7 @@ final class Members {
         return Arrays.copyOf(present, count);
     }
 
-    /** Folded so that the order of members does not count: neither the JVM nor the next version promises it. */
+    /** Returns a digest that ignores the order of members, which may differ between JVMs and versions. */
     long digest(Object target, int depth) {
         int below = Digests.below(depth);
         long sum = 0;
@@ -159,8 +159,8 @@ final class Members {
     /**
      * Reads all members in the bytes; {@link RemovedMembers} decides about unknown ones.
      *
-     * @param made an instance as its constructor made it, if there is one; its collections are filled
-     * @return one value per member; what the bytes do not mention is as it was made, else zero, null or empty
+     * @param made a newly constructed instance whose collections are refilled, or null
+     * @return one value per member; a missing member has its value in {@code made}, or else is zero, null or empty
      */
     @Nullable
     Object[] read(Unpacker in, @Nullable Object made) {
@@ -201,7 +201,7 @@ final class Members {
         return values;
     }
 
-    /** Gives {@code to} the parts of {@code from}; both are of one class with setters. */
+    /** Copies all members that have setters between two instances of the class. */
     void copy(Object from, Object to) {
         for (Member member : list) {
             Access.Setter setter = member.setter();

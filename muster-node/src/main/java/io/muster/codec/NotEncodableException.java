@@ -21,9 +21,9 @@ public final class NotEncodableException extends RuntimeException {
     private final String advice;
 
     /**
-     * A refusal.
+     * Creates an exception.
      *
-     * @param path where, for example {@code Stock.receive: parameter order: Order.lines: List<Object>}
+     * @param path the location, such as {@code Stock.receive: parameter order: Order.lines: List<Object>}
      * @param reason what is wrong
      * @param advice what to do about it
      */
@@ -38,7 +38,7 @@ public final class NotEncodableException extends RuntimeException {
         this.advice = advice;
     }
 
-    /** What went wrong while a value was encoded or digested at {@code place}, whatever it was. */
+    /** Wraps a failure to encode or digest {@code place}. A failure of the stream is rethrown instead. */
     static NotEncodableException of(String place, RuntimeException e) {
         if (e instanceof StreamFailedException failed) {
             throw failed;
@@ -53,7 +53,7 @@ public final class NotEncodableException extends RuntimeException {
                 e);
     }
 
-    /** The same refusal, seen from one place further out. */
+    /** Returns this exception with the enclosing location prepended to its path. */
     NotEncodableException within(String place) {
         if (place.isEmpty() || path.length() > PATH_MAX) {
             return this;
@@ -61,17 +61,17 @@ public final class NotEncodableException extends RuntimeException {
         return new NotEncodableException(path.isEmpty() ? place : place + ": " + path, reason, advice, getCause());
     }
 
-    /** Where, from the outside in. */
+    /** Returns the location of the value, outermost part first. */
     public String path() {
         return path;
     }
 
-    /** What is wrong. */
+    /** Returns what is wrong. */
     public String reason() {
         return reason;
     }
 
-    /** What to do about it. */
+    /** Returns the remedy. */
     public String advice() {
         return advice;
     }

@@ -8,7 +8,7 @@ final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
     private Members members;
     private Access.Maker maker;
-    /** What the constructor makes, to compare with; only looked at. Made by whoever needs it first, perhaps twice. */
+    /** A newly constructed instance, which is never modified. Created on first use, possibly twice. */
     private volatile @Nullable Object sample;
 
     /** Incomplete until {@link #complete}: a recursive type refers to itself. */
@@ -42,7 +42,7 @@ final class ObjectShape implements Shape<Object> {
         return known;
     }
 
-    /** A subclass would arrive as its parent, without a word: generated proxies are caught here too. */
+    /** Rejects subclasses, including generated proxies, which would silently be decoded as the declared class. */
     static void checkClass(Class<?> type, Object value) {
         if (value.getClass() != type) {
             throw new NotEncodableException(

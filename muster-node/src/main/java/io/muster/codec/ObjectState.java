@@ -81,22 +81,22 @@ public final class ObjectState {
         return new ObjectState(type, fields, problems);
     }
 
-    /** The fields that can be encoded, by id. */
+    /** Returns the fields that can be encoded, sorted by stored id. */
     public List<StateField> fields() {
         return fields;
     }
 
-    /** What cannot be encoded. */
+    /** Returns the problems of the fields that cannot be encoded. */
     public List<CodecProblem> problems() {
         return problems;
     }
 
     /**
-     * A fingerprint of the whole state: equal on all replicas that hold the same content; see {@link TypeCodec#digest}.
+     * Returns a digest of the whole state, which is equal on replicas with equal content.
      *
-     * @param instance an object of the class, or of a subclass, whose own fields do not count
-     * @throws NotEncodableException if a value could not be encoded
-     * @throws IllegalStateException if there are {@link #problems}: a digest of half the state would prove nothing
+     * @param instance an object of the class; the fields of a subclass are ignored
+     * @throws NotEncodableException if a value cannot be encoded
+     * @throws IllegalStateException if there are {@link #problems}, since the digest would be incomplete
      */
     public long digest(Object instance) {
         check(instance);
@@ -108,11 +108,10 @@ public final class ObjectState {
     }
 
     /**
-     * The state of one object, to be written out and read back.
+     * Returns a handle that saves and restores the state of a newly constructed object.
      *
-     * @param instance an object of the class as its constructor made it
-     * @throws NotEncodableException if a value could not be encoded
-     * @throws IllegalStateException if there are {@link #problems}: half a state is none
+     * @throws NotEncodableException if a value cannot be encoded
+     * @throws IllegalStateException if there are {@link #problems}, since the state would be incomplete
      */
     public LiveState of(Object instance) {
         check(instance);

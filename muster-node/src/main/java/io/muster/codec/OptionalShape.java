@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 record OptionalShape<T>(Shape<Object> inner, Function<T, @Nullable Object> unwrap, Function<Object, T> wrap, T empty)
         implements Shape<T> {
 
-    /**
-     * The optional type around {@code inner}, which is ignored for the primitive ones; null if {@code type} is none.
-     */
+    /** Returns the shape of an optional type, or null for another type. Primitive optionals ignore {@code inner}. */
     @SuppressWarnings("unchecked")
     static @Nullable Shape<?> of(Class<?> type, Function<Class<?>, Shape<Object>> primitive, Shape<Object> inner) {
         if (type == Optional.class) {

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 record OwnedField(Resolved owner, Field field) {
 
-    /** Simple name of the declaring class, a dot, name of the field. */
+    /** Returns {@code SimpleClassName.fieldName}. */
     String id() {
         return owner.raw().getSimpleName() + "." + field.getName();
     }
@@ -32,13 +32,13 @@ record OwnedField(Resolved owner, Field field) {
                         field.getGenericType(), owner, place(object).path());
     }
 
-    /** All fields of a class and its parents that hold content: not static, not transient, not made by the compiler. */
+    /** Returns the fields of a class and its superclasses, except static, transient and synthetic ones. */
     static List<OwnedField> of(Resolved type, Place place, Predicate<Field> wanted, ShapeBuilder builder) {
         List<OwnedField> fields = new ArrayList<>();
         Resolved at = type;
         while (at != null && at.raw() != Object.class) {
             if (UnsupportedTypes.isPlatform(at.raw())) {
-                // What the platform keeps of an exception, its message, travels apart.
+                // Of the JDK's own exception fields only the message is kept, and it is encoded separately.
                 if (Throwable.class.isAssignableFrom(at.raw())) {
                     break;
                 }

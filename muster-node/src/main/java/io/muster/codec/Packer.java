@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance is confined to one thread and writes one value. Its content is undefined after an exception.
  */
 public final class Packer {
-    /** Containers inside one another, at most; a cycle ends here. */
+    /** The maximum nesting of containers, which also detects cycles. */
     public static final int DEPTH_MAX = 64;
     /**
-     * Bytes of one encoding, at most: shared references are written out, so a small graph may become a large tree. In a
-     * stream only strings and arrays of bytes are bounded by it, each for itself.
+     * The maximum size of an encoded value. Shared references are written repeatedly, so a small graph may become
+     * large. In a stream the limit applies to each string and byte array instead.
      */
     public static final int BYTES_MAX = 64 << 20;
 
-    /** What is gathered for a stream, or fetched from one, at a time. */
+    /** The buffer size for reading or writing a stream. */
     static final int STREAM_BUFFER = 64 << 10;
 
     private static final VarHandle SHORT = view(short[].class);
@@ -39,7 +39,7 @@ public final class Packer {
     private static final VarHandle LONG = view(long[].class);
 
     private final @Nullable OutputStream sink;
-    /** Takes what can wait; null if nothing can. */
+    /** Receives the parts whose encoding is deferred; null if everything is encoded immediately. */
     private final @Nullable Frozen frozen;
 
     private byte[] buffer;
@@ -52,12 +52,12 @@ public final class Packer {
 
     private boolean sorted;
 
-    /** An empty packer. */
+    /** Creates an empty packer. */
     public Packer() {
         this(128);
     }
 
-    /** An empty packer with room. */
+    /** Creates an empty packer with an initial capacity in bytes. */
     public Packer(int capacity) {
         buffer = new byte[Math.max(16, capacity)];
         sink = null;
@@ -65,16 +65,16 @@ public final class Packer {
     }
 
     /**
-     * A packer that hands on what it writes, so that a value may be larger than memory. Every method that writes may
-     * throw {@link java.io.UncheckedIOException} with what the stream threw.
+     * Creates a packer that writes to a stream, so that a value may be larger than memory. A failure of the stream is
+     * thrown as {@link java.io.UncheckedIOException}.
      *
-     * @param sink gets all bytes by the next {@link #flush}; not closed
+     * @param sink receives all bytes by the next {@link #flush}; it is not closed
      */
     public Packer(OutputStream sink) {
         this(null, sink);
     }
 
-    /** A packer that leaves to {@code frozen} what can wait. */
+    /** Creates a packer that defers large immutable collections to {@code frozen}. */
     Packer(@Nullable Frozen frozen, OutputStream sink) {
         buffer = new byte[STREAM_BUFFER];
         this.sink = sink;
@@ -85,12 +85,12 @@ public final class Packer {
         return MethodHandles.byteArrayViewVarHandle(arrayOf, ByteOrder.BIG_ENDIAN);
     }
 
-    /** Bytes written so far, and not handed on yet. */
+    /** Returns the number of buffered bytes. */
     public int size() {
         return size;
     }
 
-    /** A copy of what has been written, and not handed on yet. */
+    /** Returns a copy of the buffered bytes. */
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);
     }
@@ -113,19 +113,19 @@ public final class Packer {
     }
 
     /**
-     * From here on what a collection without an order holds stands in that of its bytes, and not in one that tells of
-     * its history or of the start of this JVM. Only without a stream.
+     * Makes unordered collections sort their elements by encoded bytes, so that the output depends on neither their
+     * history nor the JVM. Has no effect on a stream.
      */
     void beSorted() {
         sorted = sink == null;
     }
 
-    /** Whether what has no order of its own is to be put into one. */
+    /** Returns whether unordered collections sort their elements. */
     boolean sorts() {
         return sorted;
     }
 
-    /** Puts in order what has been written since the first of these places, at each of which another part begins. */
+    /** Sorts by their bytes the parts that begin at the given offsets. The last part extends to the end. */
     void sort(int[] begins) {
         int first = begins[0];
         byte[] parts = Arrays.copyOfRange(buffer, first, size);
@@ -144,19 +144,19 @@ public final class Packer {
         }
     }
 
-    /** Whether so many elements that cannot change may be packed later, by {@link #later}. */
+    /** Returns whether {@link #later} may defer a collection with this many immutable elements. */
     boolean canWait(int elements) {
         return frozen != null && elements >= Frozen.ELEMENTS_MIN;
     }
 
-    /** Says what follows, for messages about what is found in it {@link #later}. */
+    /** Sets the location that the errors of deferred parts report. */
     void at(String where) {
         if (frozen != null) {
             frozen.at(where);
         }
     }
 
-    /** Leaves to {@link Frozen#write} what would follow here; only after {@link #canWait}. */
+    /** Defers the next part until {@link Frozen#write}. Requires that {@link #canWait} returned true. */
     void later(Consumer<Packer> content) {
         flush();
         int here = depth;
@@ -168,7 +168,7 @@ public final class Packer {
         });
     }
 
-    /** Hands on everything that has been written; without a stream it does nothing. */
+    /** Flushes the buffer to the stream, if there is one. */
     public void flush() {
         if (sink != null) {
             drain(sink);
@@ -215,17 +215,17 @@ public final class Packer {
         }
     }
 
-    /** Writes a float, bit by bit. */
+    /** Writes the raw bits of a float. */
     public void float32(float value) {
         head32(0xca, Float.floatToRawIntBits(value));
     }
 
-    /** Writes a double, bit by bit. */
+    /** Writes the raw bits of a double. */
     public void float64(double value) {
         head64(0xcb, Double.doubleToRawLongBits(value));
     }
 
-    /** Writes a string as UTF-8: the value; a lone surrogate is refused, since it would come back as another string. */
+    /** Writes a string as UTF-8. Rejects a lone surrogate, which would not decode to the same string. */
     public void string(String value) {
         int chars = value.length();
         int bytes = utf8Length(value);
@@ -317,7 +317,7 @@ public final class Packer {
         copy(value, offset, bytes);
     }
 
-    /** Copies bytes that are MessagePack already, such as a name packed once and for all. */
+    /** Appends bytes that are already encoded, such as a cached member name. */
     public void raw(byte[] packed) {
         copy(packed, 0, packed.length);
     }
@@ -328,11 +328,7 @@ public final class Packer {
         size += bytes;
     }
 
-    /**
-     * Writes the head of a fixed, small array that holds nothing but scalars; needs no {@link #end}.
-     *
-     * @param count elements
-     */
+    /** Writes the header of a small fixed array of scalars, which needs no {@link #end}. */
     public void tuple(int count) {
         if (count <= 15) {
             put(0x90 | count);
@@ -343,21 +339,13 @@ public final class Packer {
         }
     }
 
-    /**
-     * Opens an array; {@code count} values and {@link #end} must follow.
-     *
-     * @param count elements
-     */
+    /** Opens an array; {@code count} values and {@link #end} must follow. */
     public void array(int count) {
         enter();
         tuple(count);
     }
 
-    /**
-     * Opens a map; {@code count} pairs and {@link #end} must follow.
-     *
-     * @param count pairs
-     */
+    /** Opens a map; {@code count} pairs and {@link #end} must follow. */
     public void map(int count) {
         enter();
         if (count <= 15) {
@@ -426,7 +414,7 @@ public final class Packer {
         size += 8;
     }
 
-    /** Makes room for some bytes that will follow. */
+    /** Reserves buffer space. */
     void room(int bytes) {
         ensure(bytes);
     }

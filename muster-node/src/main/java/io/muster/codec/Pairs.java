@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A cheap point-in-time copy of a map's keys and values that supports only iteration. */
 final class Pairs extends AbstractMap<Object, Object> {
-    /** Keys and values in turn. */
+    /** Alternating keys and values. */
     private final @Nullable Object[] content;
 
     private Pairs(@Nullable Object[] content) {

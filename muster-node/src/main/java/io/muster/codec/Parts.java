@@ -36,29 +36,19 @@ public final class Parts {
     private final Codecs codecs;
     private final Map<Class<?>, TypeCodec<?>> known = new HashMap<>();
 
-    /**
-     * Knows no type yet.
-     *
-     * @param where what has the parts, for messages
-     * @param codecs makes codecs of what they hold
-     */
+    /** Creates the parts of one owner, which messages name as {@code where}. */
     public Parts(String where, Codecs codecs) {
         this.where = where;
         this.codecs = codecs;
     }
 
-    /** A writer of a frozen state asks on a thread of its own. */
+    /** Synchronized, because a frozen state is written on another thread. */
     @SuppressWarnings("unchecked")
     private synchronized <T> TypeCodec<T> codec(Class<T> type) {
         return (TypeCodec<T>) known.computeIfAbsent(type, t -> codecs.of(t, where + ": " + t.getSimpleName()));
     }
 
-    /**
-     * Writes parts.
-     *
-     * @param packer where to
-     * @param content the user's {@code save}
-     */
+    /** Writes parts by calling the application's {@code save}. */
     public void write(Packer packer, Consumer<SnapshotOut> content) {
         packer.beExact();
         content.accept(new Out(packer));
@@ -66,11 +56,9 @@ public final class Parts {
     }
 
     /**
-     * Reads parts.
+     * Reads parts by calling the application's {@code load}.
      *
-     * @param unpacker where from
-     * @param content the user's {@code load}
-     * @throws IllegalStateException if it does not read what is there
+     * @throws IllegalStateException if it does not read exactly the stored parts
      */
     public void read(Unpacker unpacker, Consumer<SnapshotIn> content) {
         unpacker.beExact();

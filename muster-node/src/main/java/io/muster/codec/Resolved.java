@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is the lookup key for codecs, because different implementations of {@link ParameterizedType} need not be equal.
  */
 record Resolved(Class<?> raw, List<Resolved> arguments) {
-    /** Type arguments inside one another, at most: a recursive generic class may otherwise expand infinitely. */
+    /** The maximum nesting of type arguments. A recursive generic class could otherwise expand infinitely. */
     private static final int NESTING_MAX = 16;
 
     /** Thrown when a type cannot be fully resolved; caught within this package. */
@@ -92,7 +92,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
         return deepest + 1;
     }
 
-    /** What the type variables of the class stand for. */
+    /** Returns the binding of each type variable of the class. */
     Map<TypeVariable<?>, Resolved> scope() {
         Map<TypeVariable<?>, Resolved> scope = new HashMap<>();
         TypeVariable<?>[] variables = raw.getTypeParameters();
@@ -102,14 +102,14 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
         return scope;
     }
 
-    /** The superclass, closed; null above {@code Object}. */
+    /** Returns the resolved superclass, or null if there is none. */
     @Nullable
     Resolved superclass() throws OpenTypeException {
         Type parent = raw.getGenericSuperclass();
         return parent == null ? null : of(parent, scope());
     }
 
-    /** A permitted subclass with its variables bound through what it says of its parent. */
+    /** Resolves a permitted subclass. Its type variables are bound through the arguments of its supertype. */
     Resolved permitted(Class<?> subclass) throws OpenTypeException {
         TypeVariable<?>[] variables = subclass.getTypeParameters();
         if (variables.length == 0) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The shapes of primitives, wrappers, strings, byte arrays and big numbers. {@link TimeScalars} covers java.time. */
 final class Scalars {
-    /** What nothing is: {@code void} and {@code Void}. */
+    /** The shape of {@code void} and {@code Void}. */
     static final Shape<Object> NOTHING = new Scalar<>(
             (out, v) -> {
                 throw new NotEncodableException("", "a value where void is declared", "Return null");
@@ -28,7 +28,7 @@ final class Scalars {
 
     private Scalars() {}
 
-    /** The shape of a scalar type, or null if it is none. */
+    /** Returns the shape of a scalar type, or null for another type. */
     static @Nullable Shape<?> of(Class<?> type) {
         return TABLE.get(type);
     }

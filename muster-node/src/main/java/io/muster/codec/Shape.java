@@ -43,24 +43,24 @@ interface Shape<T> {
     T read(Unpacker in);
 
     /**
-     * A number that is equal for equal content, on every JVM, also for a value that has been encoded and decoded. It
-     * sees the order of elements only where the declared type promises one.
+     * Returns a hash that is equal for equal content on every JVM, also after encoding and decoding. It depends on the
+     * order of elements only if the declared type defines one.
      */
     long digest(T value, int depth);
 
-    /** Whether values of this type cannot change, seen from here; {@code seen} ends recursion. */
+    /** Returns whether values of this type are deeply immutable; {@code seen} ends the recursion. */
     default boolean immutable(Set<Shape<?>> seen) {
         return false;
     }
 
-    /** What a field holds that the bytes do not mention. */
+    /** Returns the default for a member that the stored data lacks. */
     default @Nullable T missing() {
         return null;
     }
 
     /**
-     * Like {@link #take}, but into {@code made} if that is a collection that takes it: what a constructor made keeps
-     * its kind and its comparator, which never come from bytes. Whatever else is there is left alone.
+     * Like {@link #take}, but fills {@code made} if it is a modifiable collection. A collection that a constructor
+     * created thus keeps its class and comparator. Other objects are not modified.
      */
     default @Nullable T refill(Unpacker in, @Nullable Object made) {
         return take(in);

@@ -30,12 +30,12 @@ final class ShapeBuilder {
     private static final String CLOSE_IT =
             "Declare a record, an enum, a sealed interface or a final class instead, or " + UnsupportedTypes.WAYS_OUT;
 
-    /** Stands where a problem was found, so that the search goes on. */
+    /** The placeholder for an unsupported type, which lets the builder find further problems. */
     private static final Shape<Object> BROKEN = Scalars.NOTHING;
 
     private final Map<Resolved, Shape<?>> known;
     private final Map<Class<?>, Shape<Object>> foreign;
-    /** Only shapes that may refer to themselves; the others are made anew, so that each place reports its problems. */
+    /** The new shapes that may be recursive. Others are not cached, so that each location reports its problems. */
     private final Map<Resolved, Shape<?>> fresh = new HashMap<>();
 
     private final ClassShapes classes = new ClassShapes(this);
@@ -90,14 +90,12 @@ final class ShapeBuilder {
         return BROKEN;
     }
 
-    /**
-     * The shape of a type as it is declared at {@code place}; the variables in it stand for what {@code owner} says.
-     */
+    /** Returns the shape of a declared type, with its variables resolved against {@code owner}. */
     Shape<Object> shape(Type type, @Nullable Resolved owner, String path) {
         return shape(type, owner, path, false);
     }
 
-    /** The same for a field whose object is made before it is read: a sorted collection finds its comparator there. */
+    /** Returns the shape of a field that a constructor initializes, which can supply a comparator. */
     Shape<Object> fieldShape(Type type, Resolved owner, String path) {
         return shape(type, owner, path, true);
     }
@@ -121,7 +119,7 @@ final class ShapeBuilder {
         return shape(resolved, place);
     }
 
-    /** Without a comparator of its own a sorted collection can be written, but never read again. */
+    /** Reports a sorted collection whose keys have no natural order. It could be encoded, but not decoded. */
     private void checkOrder(Resolved type, Place place) {
         if (Containers.isSorted(type.raw())
                 && !type.arguments().isEmpty()

@@ -52,28 +52,24 @@ public final class StateField {
         return codec;
     }
 
-    /**
-     * The content of the field.
-     *
-     * @param instance an object of the class that the state was built for
-     */
+    /** Returns the value of the field in an instance. */
     public @Nullable Object value(Object instance) {
         return getter.get(instance);
     }
 
     /**
-     * Writes the content of the field.
+     * Writes the value of the field.
      *
-     * @param made what the constructor made, and will make again where this is read
+     * @param made the field's initial value, which the decoder will refill
      */
     void write(Packer out, Object instance, @Nullable Object made) {
         codec.write(out, getter.get(instance), made);
     }
 
     /**
-     * Reads the content of the field, into what the constructor made as far as that takes it.
+     * Reads the value of the field, and refills its initial value where possible.
      *
-     * @param made what the constructor made; stays there if the field is final
+     * @param made the field's initial value, which a final field keeps if it can
      */
     void read(Unpacker in, Object instance, @Nullable Object made) {
         Object value = codec.refill(in, made);

@@ -20,7 +20,7 @@ public final class TypeCodec<T> {
     private final String where;
     private final Shape<T> shape;
     private final boolean immutable;
-    // The first size of a buffer. It is only a hint, so threads may race for it.
+    // The initial size of a buffer. It is only a hint, so races are harmless.
     private int capacity;
     // Computed on first use, perhaps twice.
     private volatile @Nullable Set<String> sensitiveFields;
@@ -37,7 +37,7 @@ public final class TypeCodec<T> {
         return type;
     }
 
-    /** Whether nothing in its values can change. */
+    /** Returns whether the values are deeply immutable. */
     boolean immutable() {
         return immutable;
     }
@@ -118,17 +118,15 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Encodes a value behind others.
+     * Appends a value to a packer.
      *
-     * @param out where to
-     * @param value the value
-     * @throws NotEncodableException if it breaks a rule that its type cannot express
+     * @throws NotEncodableException if it cannot be encoded
      */
     public void write(Packer out, @Nullable T value) {
         write(out, value, null);
     }
 
-    /** The same for a field whose constructor makes {@code made}. */
+    /** Appends the value of a field whose initial value is {@code made}. */
     void write(Packer out, @Nullable T value, @Nullable Object made) {
         out.at(where);
         try {
@@ -139,10 +137,9 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Decodes a value among others.
+     * Reads the next value.
      *
-     * @param in where from
-     * @throws MalformedValueException if a value of this type is not next
+     * @throws MalformedValueException if it is not of this type
      */
     public @Nullable T read(Unpacker in) {
         try {
@@ -152,7 +149,7 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Like {@link #read}, into {@code made} if that takes it; see {@link Shape#refill}. */
+    /** Like {@link #read}, but fills {@code made} if possible; see {@link Shape#refill}. */
     @Nullable
     T refill(Unpacker in, @Nullable Object made) {
         try {
@@ -184,11 +181,7 @@ public final class TypeCodec<T> {
         }
     }
 
-    /**
-     * A value that shares nothing mutable with {@code value}; the same one if nothing in it can change.
-     *
-     * @param value the value
-     */
+    /** Returns a deep copy of a value, or the value itself if it is immutable. */
     public @Nullable T copy(@Nullable T value) {
         if (immutable || value == null) {
             return value;

@@ -20,11 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TypeVariables {
     private final Map<TypeVariable<?>, Type> bound = new HashMap<>();
 
-    /**
-     * Reads the supertypes of a class.
-     *
-     * @param type the class or interface
-     */
+    /** Reads the supertypes of a class or interface. */
     public TypeVariables(Class<?> type) {
         bindParents(type);
     }
@@ -43,11 +39,7 @@ public final class TypeVariables {
                 });
     }
 
-    /**
-     * {@return the class to which a type is erased}
-     *
-     * @param type any type
-     */
+    /** {@return the class to which a type is erased} */
     public static Class<?> erasure(Type type) {
         return switch (type) {
             case Class<?> plain -> plain;

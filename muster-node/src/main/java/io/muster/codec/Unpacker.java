@@ -28,7 +28,7 @@ public final class Unpacker {
 
     private final @Nullable InputStream source;
     private byte[] bytes;
-    /** Position of {@code bytes[0]} in all that is read; negative if reading began inside the array. */
+    /** The offset of {@code bytes[0]} in the input; negative if the input begins inside the array. */
     private long origin;
 
     private int end;
@@ -41,12 +41,12 @@ public final class Unpacker {
     private boolean watchesOrder;
     private boolean reordered;
 
-    /** Reads a whole array: the array, not copied. */
+    /** Reads a whole array without copying it. */
     public Unpacker(byte[] bytes) {
         this(bytes, 0, bytes.length);
     }
 
-    /** Reads a part of an array: the array, not copied. */
+    /** Reads a range of an array without copying it. */
     public Unpacker(byte[] bytes, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, bytes.length);
         this.source = null;
@@ -56,16 +56,13 @@ public final class Unpacker {
         this.end = offset + length;
     }
 
-    /**
-     * Reads a stream, and reads ahead. Every method may throw {@link java.io.UncheckedIOException} with what the stream
-     * threw.
-     */
+    /** Reads a stream through a buffer. Its failures are thrown as {@link java.io.UncheckedIOException}. */
     public Unpacker(InputStream source) {
         this.source = source;
         this.bytes = new byte[Packer.STREAM_BUFFER];
     }
 
-    /** Whether bytes are exactly one value, of whatever type: what is not was written by no version of anything. */
+    /** Returns whether the bytes are exactly one value of any type. No version of any codec writes other bytes. */
     public static boolean wellFormed(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);
         try {
@@ -81,12 +78,12 @@ public final class Unpacker {
         return origin + at;
     }
 
-    /** Bytes not read yet; of a stream, those that have been fetched. */
+    /** Returns the number of unread bytes; for a stream, only the buffered ones. */
     public int remaining() {
         return end - at;
     }
 
-    /** From here on collections may say what they are; the other side of {@link Packer#beExact}. */
+    /** Accepts the collection forms that {@link Packer#beExact} enables. */
     public void beExact() {
         exact = true;
     }
@@ -112,7 +109,7 @@ public final class Unpacker {
         return exact;
     }
 
-    /** Refuses bytes behind the value. */
+    /** Throws if any bytes follow the value. */
     public void finish() {
         if (has(1)) {
             throw malformed(remaining() + " bytes follow the value");
@@ -128,7 +125,7 @@ public final class Unpacker {
         return malformed(wanted + " expected, found format 0x" + Integer.toHexString(format));
     }
 
-    /** Reads nil if it is next, and says so. */
+    /** Consumes nil if it is next, and returns whether it was. */
     public boolean nil() {
         need(1);
         if (bytes[at] == (byte) 0xc0) {
@@ -138,7 +135,7 @@ public final class Unpacker {
         return false;
     }
 
-    /** Reads these packed bytes if they are next, and says so. */
+    /** Consumes the given bytes if they are next, and returns whether they were. */
     public boolean skips(byte[] packed) {
         if (has(packed.length) && Arrays.equals(bytes, at, at + packed.length, packed, 0, packed.length)) {
             at += packed.length;
@@ -274,11 +271,7 @@ public final class Unpacker {
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /**
-     * Reads the head of a fixed, small array; needs no {@link #end}.
-     *
-     * @param count elements that must be there
-     */
+    /** Reads the header of an array of exactly {@code count} elements, which needs no {@link #end}. */
     public void tuple(int count) {
         int found = arrayHead();
         if (found != count) {
@@ -286,7 +279,7 @@ public final class Unpacker {
         }
     }
 
-    /** Opens an array and returns its element count, which is never larger than the bytes that remain in an array. */
+    /** Opens an array and returns its size. Unless the input is a stream, the size is checked against it. */
     public int array() {
         enter();
         return arrayHead();
@@ -298,7 +291,7 @@ public final class Unpacker {
         return count;
     }
 
-    /** Formats {@code fix} + count, {@code wide} with 16 bits, the one above it with 32. */
+    /** Reads a count from the format {@code fix + count}, {@code wide} (16 bits) or {@code wide + 1} (32 bits). */
     private int head(String kind, int fix, int wide) {
         int format = next();
         if (format == wide) {
@@ -313,7 +306,7 @@ public final class Unpacker {
         return format & 0xf;
     }
 
-    /** Opens a map and returns its number of pairs; never more than half of the bytes that remain in an array. */
+    /** Opens a map and returns its size. Unless the input is a stream, the size is checked against it. */
     public int map() {
         enter();
         int count = head("map", 0x80, 0xde);
@@ -332,7 +325,7 @@ public final class Unpacker {
         }
     }
 
-    /** Reads over one value of any kind, extension types included. */
+    /** Skips one value of any kind, including extension types. */
     public void skip() {
         int format = next();
         if (format <= 0x7f || format >= 0xe0) {
@@ -399,7 +392,7 @@ public final class Unpacker {
         return malformed(length + " bytes or elements announced, " + remaining() + " bytes remain");
     }
 
-    /** Whether so many bytes stand in the array from here on, after a look into the stream if there is one. */
+    /** Returns whether {@code length} bytes are available, and reads them from the stream if necessary. */
     private boolean has(long length) {
         return length <= end - at || (source != null && length <= Packer.BYTES_MAX && fetch(source, (int) length));
     }
@@ -411,7 +404,7 @@ public final class Unpacker {
         at = 0;
         while (end < length) {
             if (end == bytes.length) {
-                // never more than twice what has arrived: a length may be a lie
+                // Grow only as bytes arrive, because the announced length may be false.
                 bytes = Arrays.copyOf(bytes, 2 * bytes.length);
             }
             int count;

@@ -23,13 +23,13 @@ final class UnsupportedTypes {
     /** Why a type is unsupported, and what to use instead. */
     record Refusal(CodecProblem.Kind kind, String reason, String advice) {}
 
-    /** Whether a class belongs to the Java platform, whose private fields are not ours to read. */
+    /** Returns whether a class belongs to the Java platform, whose fields are closed to reflection. */
     static boolean isPlatform(Class<?> type) {
         String name = type.getName();
         return name.startsWith("java.") || name.startsWith("javax.") || name.startsWith("jdk.");
     }
 
-    /** Asked only for types without a row of their own. */
+    /** Returns why a type without a built-in shape is unsupported, or null if reflection may handle it. */
     static @Nullable Refusal of(Class<?> type) {
         if (Throwable.class.isAssignableFrom(type)) {
             return closed(type, "Throw it, or pass its message; a value cannot hold a stack trace");

@@ -88,7 +88,7 @@ public record SessionToken(UUID cluster, String group, long index) {
                 .encodeToString(out.putLong(index).put(name).array());
     }
 
-    /** What a stranger has sent, cut and without what could harm a log. */
+    /** Truncates untrusted text and replaces the characters that are unsafe in a log. */
     static String shown(String text) {
         String safe = text.replaceAll("[^\\x20-\\x7E]", "?");
         return safe.length() <= 40 ? safe : safe.substring(0, 40) + "..";
