@@ -40,7 +40,7 @@ class ConfigNamesTest {
     /** Without its peers each node would be a cluster of its own. */
     @ParameterizedTest
     @CsvSource({"MUSTER_PEER, MUSTER_PEERS", "MUSTER_ELECTON_TIMEOUT, MUSTER_ELECTION_TIMEOUT"})
-    void aMisspeltVariableIsNoVariableOfSomebodyElse(String wrong, String right) {
+    void aMisspelledVariableIsReportedAndUnrelatedVariablesAreNot(String wrong, String right) {
         MusterConfig.Problem problem = only(read(
                 wrong,
                 "x",
@@ -64,7 +64,7 @@ class ConfigNamesTest {
     }
 
     @Test
-    void onlyDottedNamesOfOursCount() {
+    void keysOutsideTheMusterPrefixAreIgnored() {
         assertTrue(read("MUSTER_SERVICE_HOST", "10.0.0.1", "server.port", "80", "mustering", "x")
                 .config()
                 .isPresent());

@@ -19,7 +19,7 @@ class ConfigPageTest {
     private static final String END = "<!-- end of keys -->\n";
 
     @Test
-    void thePageSaysWhatTheCatalogueSays() throws IOException {
+    void theReferencePageMatchesTheKeyCatalog() throws IOException {
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
@@ -32,7 +32,7 @@ class ConfigPageTest {
     }
 
     @Test
-    void everyDefaultThatIsAValueCanBeRead() {
+    void everyLiteralDefaultParses() {
         for (Preset preset : Preset.values()) {
             MusterConfig.Reading reading = MusterConfig.read(
                     name -> ConfigKeys.all().stream()

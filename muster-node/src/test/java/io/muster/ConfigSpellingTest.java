@@ -160,7 +160,7 @@ class ConfigSpellingTest {
             MUSTER_MEMBERS | h1 | did you mean MUSTER_PEERS?
             MUSTER_DATA_DIRECTORY | /x | did you mean MUSTER_DATA_DIR?
             """)
-    void whatCannotBeReadIsAnError(String key, String value, String words) {
+    void anUnparsableValueIsAnError(String key, String value, String words) {
         assertSays(read(key, value).errors(), words);
     }
 

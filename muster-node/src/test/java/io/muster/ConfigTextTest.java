@@ -32,7 +32,7 @@ class ConfigTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "5 weeks", "-3s", "PT", "1e3s", "99999999999999999999s", "999999999999999d"})
-    void refusesWhatIsNoDurationAndShowsTheForms(String text) {
+    void anInvalidDurationIsRejectedWithExamples(String text) {
         String message = refusal(() -> ConfigText.duration(text));
         assertTrue(message.contains("300ms"), message);
     }
@@ -46,7 +46,7 @@ class ConfigTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "8MB8", "8 megs", "-1", "0.3", "999999999TiB", "MiB"})
-    void refusesWhatIsNoSizeAndShowsTheForms(String text) {
+    void anInvalidSizeIsRejectedWithExamples(String text) {
         String message = refusal(() -> ConfigText.size(text));
         assertTrue(message.contains("64KiB"), message);
     }
@@ -59,7 +59,7 @@ class ConfigTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "%", "-1%", "0.5%", "5%%", "5 percent", "1GiB", "99999999999999999999%"})
-    void refusesWhatIsNoPercentageAndShowsTheForm(String text) {
+    void anInvalidPercentageIsRejectedWithAnExample(String text) {
         String message = refusal(() -> ConfigText.percent(text));
         assertTrue(message.contains("5%"), message);
     }
@@ -92,7 +92,7 @@ class ConfigTextTest {
                 "http://h1:9993",
                 "n1=h[1:9993"
             })
-    void refusesWhatIsNoPeer(String text) {
+    void anInvalidPeerIsRejected(String text) {
         assertThrows(IllegalArgumentException.class, () -> ConfigText.peer(text));
     }
 

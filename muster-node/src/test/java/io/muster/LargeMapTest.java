@@ -50,7 +50,7 @@ class LargeMapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void isAMapWhoseFrozenMomentsNeverChange(long seed) {
+    void behavesLikeAHashMapAndFrozenViewsNeverChange(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LargeMap<@Nullable String, Integer> map = new LargeMap<>();
         Map<@Nullable String, Integer> model = new HashMap<>();
@@ -78,7 +78,7 @@ class LargeMapTest {
     }
 
     @Test
-    void aMomentIsReadWhileTheMapChanges() {
+    void aFrozenViewIsReadableWhileTheMapChanges() {
         int entries = 50_000;
         LargeMap<String, Integer> map = of(entries);
         for (int round = 0; round < 5; round++) {
@@ -95,7 +95,7 @@ class LargeMapTest {
     }
 
     @Test
-    void neitherAMomentNorAChangeAfterItCopiesTheMap() {
+    void neitherFreezingNorALaterChangeCopiesTheMap() {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         LargeMap<String, Integer> map = of(200_000);
         long before = threads.getCurrentThreadAllocatedBytes();
@@ -125,7 +125,7 @@ class LargeMapTest {
     }
 
     @Test
-    void anIteratorRemovesWhatItGaveLastAlsoAfterALookAhead() {
+    void iteratorRemoveWorksAfterHasNext() {
         LargeMap<String, Integer> map = of(100);
         Iterator<String> keys = map.keySet().iterator();
         List<String> kept = new ArrayList<>();

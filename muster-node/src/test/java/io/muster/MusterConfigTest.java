@@ -30,7 +30,7 @@ class MusterConfigTest {
     private static final String THREE = "n1=h1:9993,n2=h2:9993,n3=h3:9993";
 
     @Test
-    void nothingSetIsASingleNodeWithTheDefaultsOfProduction() {
+    void anEmptyConfigurationGivesASingleNodeWithProductionDefaults() {
         MusterConfig config = read().orThrow();
         assertEquals(Preset.PRODUCTION, config.preset());
         assertTrue(config.peers().single());
@@ -231,7 +231,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void whoeverJoinsNeedsSomebodyToAskAndNotToStandInTheList() {
+    void aJoiningNodeNeedsPeersButNeedNotBeListedAmongThem() {
         assertEquals(
                 List.of("1509"),
                 read("muster.node.id", "n4", "muster.bootstrap.join", "true").errors().stream()
@@ -346,7 +346,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void othersDialWhatThePeerListSaysOfThisNode() {
+    void theAdvertisedAddressDefaultsToTheOwnEntryInThePeerList() {
         MusterConfig listed =
                 read("muster.peers", THREE, "muster.node.id", "n2").orThrow();
         assertEquals("h2:9993", listed.node().advertise());
@@ -359,7 +359,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void anEvenNumberOfVotersAndALateHeartbeatOnlyWarn() {
+    void anEvenNumberOfVotersAndALongHeartbeatIntervalOnlyWarn() {
         MusterConfig.Reading reading = read(
                 "muster.peers", "n1=h1:9993,n2=h2:9993", "muster.node.id", "n1", "muster.heartbeat-interval", "2s");
         assertNotNull(reading.orThrow());
@@ -369,7 +369,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void whoeverShallNeverLeadIsAnObserver() {
+    void thePreferenceNeverMeansObserver() {
         assertEquals(
                 MusterConfig.Preference.OBSERVER,
                 read("muster.leadership.preference", "never")
@@ -380,7 +380,7 @@ class MusterConfigTest {
 
     /** A JVM that caches an address forever never resolves a moved peer again. */
     @Test
-    void aJvmThatNeverForgetsAnAddressIsWarnedOf() {
+    void unlimitedDnsCachingCausesAWarning() {
         String property = "networkaddress.cache.negative.ttl";
         String before = Security.getProperty(property);
         Security.setProperty(property, "-1");
@@ -397,7 +397,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void whoAloneMayNotLeadAndAPriorityWithoutEffectAreWarnedOf() {
+    void aSingleObserverAndAnUnusedPriorityCauseWarnings() {
         MusterConfig.Reading reading =
                 read("muster.leadership.preference", "observer", "muster.leadership.priority", "5");
         assertNotNull(reading.orThrow());

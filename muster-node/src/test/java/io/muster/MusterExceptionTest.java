@@ -66,7 +66,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void everySubclassIsWalkedHere() throws IOException, URISyntaxException {
+    void everyExceptionClassHasASample() throws IOException, URISyntaxException {
         Set<String> sampled =
                 samples().stream().map(e -> e.getClass().getName()).collect(Collectors.toSet());
         Path root = Path.of(MusterException.class
@@ -152,7 +152,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void thePageSaysOutcomeAndRetryAsTheClassesDo() throws IOException {
+    void theErrorPageMatchesTheOutcomeAndRetryFlagOfEachClass() throws IOException {
         Map<String, String> sections = sections();
         for (MusterException e : samples()) {
             String section = sections.getOrDefault(e.code(), "");
@@ -191,7 +191,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void exceptionsCarryDataAndNotOnlyProse() {
+    void exceptionsExposeTheirDetailsThroughAccessors() {
         assertEquals(Optional.of("n2"), new NotLeaderException("n2", "h2:1", null).leaderId());
         assertEquals(Optional.of("h2:1"), new NotLeaderException("n2", "h2:1", null).address());
         assertEquals(Optional.empty(), new NotLeaderException(null, null, null).leaderId());
@@ -211,7 +211,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void whatAskedForLaterSaysWhen() {
+    void temporaryFailuresSuggestARetryDelay() {
         for (MusterException e : samples()) {
             boolean waits = Set.of("0102", "0103", "0104", "0108", "0109", "0201")
                     .contains(e.code().substring(7));
@@ -236,7 +236,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void commandIdsAreReadAsTheyAreWritten() {
+    void commandIdsRoundTripThroughText() {
         assertEquals("5f3a-1c", ID.toString());
         assertEquals(ID, CommandId.parse("5f3a-1c"));
         CommandId largest = new CommandId(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -248,7 +248,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void writeOptionsAreCheckedWhereTheyAreMade() {
+    void writeOptionsValidateTheirArguments() {
         WriteOptions options = WriteOptions.of(Duration.ofSeconds(1))
                 .withCommandId(ID)
                 .withIdempotencyKey("k".repeat(255))

@@ -41,7 +41,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void whatWasWrittenIsRead() {
+    void envelopesRoundTrip() {
         Envelope.Key key = new Envelope.Key("x".repeat(255), Long.MAX_VALUE, Integer.MAX_VALUE);
         Payload payload = Envelope.stamped(Envelope.command(ID, 0x33, key, COMMAND), Long.MAX_VALUE);
         Envelope.Command read = Envelope.decodeCommand(payload);
@@ -60,7 +60,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void nobodyAcknowledgesTheCallThatHeIsMaking() {
+    void aCommandCannotAcknowledgeItself() {
         assertEquals(
                 0x33,
                 Envelope.decodeCommand(Payload.wrap(Envelope.command(ID, 1000, null, COMMAND)))
@@ -68,7 +68,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void stampingLeavesTheEnvelopeForRetriesAlone() {
+    void stampingDoesNotModifyTheEnvelopeThatRetriesReuse() {
         byte[] envelope = Envelope.command(ID, 0, null, COMMAND);
         byte[] before = envelope.clone();
         Payload first = Envelope.stamped(envelope, 1);
@@ -81,7 +81,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void anotherIdLeavesTheCommandAlone() {
+    void changingTheCommandIdKeepsTheKeyAndThePayload() {
         byte[] envelope = Envelope.stamped(Envelope.command(ID, 5, new Envelope.Key("k", 1, 1), COMMAND), 99)
                 .toArray();
         Envelope.Command rebound =
@@ -105,7 +105,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void everyCutIsRefused() {
+    void everyTruncatedEnvelopeIsRejected() {
         byte[] whole = Envelope.command(ID, 0, new Envelope.Key("key", 5, 5), new byte[0]);
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
@@ -148,7 +148,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void noBytesAtAllBreakTheReaderInAnotherWay() {
+    void corruptEnvelopesThrowOnlyMalformedEnvelopeException() {
         SplittableRandom random = new SplittableRandom(7);
         byte[] whole = Envelope.command(ID, 0, new Envelope.Key("key", 5, 5), COMMAND);
         int refused = 0;

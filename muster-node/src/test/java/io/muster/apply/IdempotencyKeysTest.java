@@ -44,7 +44,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aConflictStaysTheAnswerOfItsCommandAfterTheKeyIsForgotten() {
+    void aRetriedConflictIsStillAConflictAfterItsKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         journal.write(8, 1, 0, key("pay-9"), "pay 6");
         journal.now += 25 * 60 * MINUTE;
@@ -58,7 +58,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void anAnswerByKeyStaysTheAnswerOfItsCommandAfterTheKeyIsForgotten() {
+    void aRetriedDuplicateIsStillADuplicateAfterItsKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(8, 1, 0, key("pay-9"), "pay");
         journal.now += 25 * 60 * MINUTE;
@@ -69,7 +69,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void afterItsWindowAKeyIsAsGoodAsNew() {
+    void anExpiredKeyCanBeUsedAgain() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.now += 24 * 60 * MINUTE - 1;
         assertEquals(
@@ -85,7 +85,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void aKeyBehindOneWithALongerWindowStillEnds() {
+    void aKeyExpiresEvenBehindAnOlderKeyWithALongerWindow() {
         journal.write(7, 1, 0, new Envelope.Key("long", 1000 * MINUTE, 10), "a");
         journal.write(7, 2, 0, new Envelope.Key("short", MINUTE, 10), "b");
         journal.now += 2 * MINUTE;
@@ -96,7 +96,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void theOldestKeysMakeRoom() {
+    void theOldestKeysAreEvictedAtTheLimit() {
         for (int i = 1; i <= 5; i++) {
             journal.write(7, i, 0, new Envelope.Key("k" + i, 1000 * MINUTE, 3), "c" + i);
         }
@@ -123,7 +123,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aKeyDoesNotAnswerForASessionThatIsGoneOrHasForgotten() {
+    void aKeyDoesNotAnswerStaleCommandsOrUnknownSessions() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(7, 5, 5, null, "acknowledges all before");
         for (String command : new String[] {"pay", "other bytes"}) {

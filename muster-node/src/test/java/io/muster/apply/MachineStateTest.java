@@ -61,7 +61,7 @@ class MachineStateTest {
     }
 
     @Test
-    void fieldsAreCarriedWithoutCode() throws IOException {
+    void fieldsAreSavedAndRestoredAutomatically() throws IOException {
         Fields fields = new Fields();
         TypedStateMachine machine = TypedStateMachine.of(fields);
         assertNull(machine.unsavable());
@@ -136,7 +136,7 @@ class MachineStateTest {
     }
 
     @Test
-    void ownPartsComeBack() {
+    void customSnapshotPartsRoundTrip() {
         Own own = new Own();
         TypedStateMachine machine = TypedStateMachine.of(own);
         assertNull(machine.unsavable());
@@ -155,7 +155,7 @@ class MachineStateTest {
     }
 
     @Test
-    void whatAMachineSavesByItselfIsGatheredIfItIsSmall() throws IOException {
+    void aSmallCustomSnapshotIsBufferedWhenFrozen() throws IOException {
         TypedStateMachine machine = TypedStateMachine.of(new Own());
         apply(machine, new Line("a", 2));
         byte[] then = saved(machine);
@@ -167,7 +167,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aFrozenMachineIsWrittenAsItWas() throws IOException {
+    void aFrozenStateIgnoresLaterCommands() throws IOException {
         Freezing own = new Freezing();
         TypedStateMachine machine = TypedStateMachine.of(own);
         apply(machine, new Line("a", 2));
@@ -228,7 +228,7 @@ class MachineStateTest {
     }
 
     @Test
-    void whatCannotBeSavedSaysWhyAndRuns() {
+    void anUnsavableMachineReportsWhyAndStillAppliesCommands() {
         StateMachine<Line, Integer> open = new StateMachine<>() {
             private final ThreadLocalRandom random = ThreadLocalRandom.current();
 
@@ -280,7 +280,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aStateLargerThanItsBuffersPassesThrough() {
+    void aStateLargerThanTheBuffersIsStreamed() {
         int count = 1_000_000;
         Huge huge = new Huge();
         TypedStateMachine machine = TypedStateMachine.of(huge);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicatedStateTest {
     @Test
-    void entriesWithoutCommandOnlyAdvance() {
+    void entriesWithoutACommandOnlyAdvanceTheAppliedIndex() {
         Journal journal = new Journal();
         Applied noop = journal.append(EntryKind.NOOP, Payload.EMPTY);
         Applied config = journal.append(EntryKind.CONFIG, Payload.wrap(new byte[] {1}));
@@ -34,7 +34,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void gapsAndRepetitionsAreBrokenInvariants() {
+    void aSkippedOrRepeatedIndexViolatesAnInvariant() {
         Journal journal = new Journal();
         journal.append(EntryKind.NOOP, Payload.EMPTY);
         for (long index : new long[] {1, 3}) {
@@ -46,7 +46,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void whatTheHandlerThrowsHaltsAndIsNeverSkipped() {
+    void aHandlerFailureHaltsTheReplicaWithoutSkippingTheEntry() {
         for (Throwable thrown :
                 new Throwable[] {new OutOfMemoryError("planted"), new IllegalStateException("planted")}) {
             Journal journal = new Journal();
@@ -184,7 +184,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void groupsDrawDifferently() {
+    void groupsGetDifferentRandomSequences() {
         List<Long> seeds = new ArrayList<>();
         for (String group : new String[] {"a", "b", ""}) {
             ApplyContext context = new EntryContext(5, 1, group, Fingerprint.of(group), 0, new CommandId(1, 1));

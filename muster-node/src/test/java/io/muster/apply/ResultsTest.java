@@ -16,7 +16,7 @@ class ResultsTest {
     }
 
     @Test
-    void keepsWhatASortedMapKeepsWhateverTheOrder() {
+    void behavesLikeASortedMapInAnyInsertionOrder() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Results<Stored> results = new Results<>();
@@ -48,7 +48,7 @@ class ResultsTest {
     }
 
     @Test
-    void knowsNothingWhenItIsEmpty() {
+    void anEmptyTableHasNoResults() {
         Results<Stored> results = new Results<>();
         assertNull(results.find(0));
         results.put(Long.MAX_VALUE, stored(1));

@@ -143,7 +143,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aFrozenStateIsWrittenAsItWasWhileCommandsGoOn() throws IOException {
+    void aFrozenStateIgnoresLaterCommands() throws IOException {
         History history = new History(5);
         ReplicatedState state = new ReplicatedState("g", new Tally(true), SMALL);
         for (int i = 0; i < 500; i++) {
@@ -161,7 +161,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aHaltedStateIsNoState() {
+    void aHaltedStateCannotBeSaved() {
         Journal journal = new Journal();
         journal.open(7);
         journal.next = new IllegalStateException("planted");
@@ -170,7 +170,7 @@ class SavedStateTest {
     }
 
     @Test
-    void whatIsUnknownIsRefusedInWords() throws IOException {
+    void aForeignOrNewerStateIsRejectedWithAReason() throws IOException {
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         byte[] bytes = saved(state);
         assertEquals(
@@ -208,7 +208,7 @@ class SavedStateTest {
     }
 
     @Test
-    void garbageEndsInOneExceptionAndCostsNoMemory() throws IOException {
+    void corruptStateIsRejectedWithoutLargeAllocations() throws IOException {
         History history = new History(9);
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         for (int i = 0; i < 300; i++) {
@@ -239,7 +239,7 @@ class SavedStateTest {
     }
 
     @Test
-    void troubleOfTheStreamIsNoFaultOfTheState() throws IOException {
+    void aStreamFailureIsNotReportedAsCorruptState() throws IOException {
         IOException planted = new IOException("planted");
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         OutputStream full = new OutputStream() {

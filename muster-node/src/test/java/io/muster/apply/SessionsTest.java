@@ -52,7 +52,7 @@ class SessionsTest {
     }
 
     @Test
-    void openingAgainKeepsWhatTheSessionKnows() {
+    void reopeningASessionKeepsItsResults() {
         assertEquals(Applied.Kind.SESSION_OPENED, journal.open(7).kind());
         journal.write(7, 1, "add");
         assertEquals(Applied.Kind.SESSION_OPENED, journal.open(7).kind());
@@ -96,7 +96,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionOfLargeResultsForgetsItsOldest() {
+    void aSessionOverItsByteLimitDropsItsOldestResults() {
         Journal small = new Journal(new ApplyLimits(10, 1000, 1000, 1 << 20, 1 << 20));
         small.open(7);
         String large = "x".repeat(400);
@@ -111,7 +111,7 @@ class SessionsTest {
     }
 
     @Test
-    void manySessionsOfLargeResultsMakeTheIdleOnesGo() {
+    void idleSessionsAreEvictedAtTheTotalByteLimit() {
         Journal small = new Journal(new ApplyLimits(10, 1000, 1000, 1500, 1 << 20));
         for (int session = 1; session <= 5; session++) {
             small.open(session);
@@ -124,7 +124,7 @@ class SessionsTest {
     }
 
     @Test
-    void anIdleSessionGoesWithLogTimeAndNeverComesBack() {
+    void anIdleSessionExpiresInLogTimeAndCannotBeReopened() {
         journal.open(7);
         journal.open(8);
         journal.write(7, 1, "add");
@@ -143,7 +143,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionThatIsStillThereIsTakenEvenIfItsTimeIsUp() {
+    void anOverdueSessionIsUsableUntilItIsRemoved() {
         journal.open(7);
         journal.write(7, 1, "add");
         journal.now += 1000 * MINUTE;
@@ -165,7 +165,7 @@ class SessionsTest {
     }
 
     @Test
-    void aClockThatGoesBackMovesNothing() {
+    void logTimeDoesNotFollowAClockBackwards() {
         journal.open(7);
         journal.now -= 1000 * MINUTE;
         journal.write(7, 1, "a");
@@ -177,7 +177,7 @@ class SessionsTest {
     }
 
     @Test
-    void theSessionThatWouldExpireFirstMakesRoom() {
+    void theSessionThatWouldExpireFirstIsEvictedAtTheLimit() {
         Journal small = new Journal(new ApplyLimits(3, 10, 1 << 20, 1 << 20, 1 << 20));
         for (int session = 1; session <= 3; session++) {
             small.open(session);
@@ -193,7 +193,7 @@ class SessionsTest {
     }
 
     @Test
-    void allSessionsThatEverWentAreRememberedByOneNumber() {
+    void oneIndexPreventsAllEvictedSessionsFromReopening() {
         Journal small = new Journal(new ApplyLimits(2, 10, 1 << 20, 1 << 20, 1 << 20));
         for (int session = 1; session <= 1000; session++) {
             assertEquals(Applied.Kind.SESSION_OPENED, small.open(session).kind());
@@ -211,7 +211,7 @@ class SessionsTest {
     }
 
     @Test
-    void aClientThatKnowsNothingIsToldWhatToKnow() {
+    void aRejectedOpenReturnsAnIndexThatAllowsANewSession() {
         Journal small = new Journal(new ApplyLimits(1, 10, 1 << 20, 1 << 20, 1 << 20));
         small.open(1);
         small.open(2);
@@ -223,7 +223,7 @@ class SessionsTest {
     }
 
     @Test
-    void aBirthInTheFutureIsRefused() {
+    void aSessionWithAFutureStartIndexIsRejected() {
         assertEquals(Applied.Kind.SESSION_UNKNOWN, journal.open(7, MINUTE, 1).kind(), "the index of the entry itself");
         assertEquals(Applied.Kind.SESSION_OPENED, journal.open(8, MINUTE, 1).kind());
     }

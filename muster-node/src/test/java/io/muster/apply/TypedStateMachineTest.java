@@ -106,7 +106,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void bytesThatNoBuildHasWrittenAreRefusedAndThoseOfAnotherBuildHalt() {
+    void malformedBytesAreRejectedAndCommandsOfAnotherTypeHalt() {
         TypedStateMachine typed = TypedStateMachine.of(new Ledger());
         for (byte[] garbage :
                 List.of(new byte[0], new byte[] {1, 2, 3}, new byte[] {(byte) 0xc1}, new byte[] {(byte) 0x93})) {
@@ -122,7 +122,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void refusedBytesAreAnOutcomeThatEveryReplicaSharesAndRepeats() {
+    void aRejectionIsStoredAndReturnedAgainForADuplicate() {
         ReplicatedState state = new ReplicatedState("g", TypedStateMachine.of(new Ledger()));
         CommandId id = new CommandId(7, 1);
         state.apply(new Entry(1, 1, EntryKind.SESSION, Payload.wrap(Envelope.open(7, 1_000, 0))));
@@ -144,7 +144,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void commandsAndResultsTravelAsTheirTypes() {
+    void commandsAndResultsKeepTheirTypes() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         Balance balance = ledger.result(apply(ledger, new Post("x", 5)));
         assertEquals(new Balance("x", 5), balance);
@@ -177,7 +177,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void errorsAreNoResults() {
+    void anErrorIsThrownInsteadOfStoredAsAResult() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         assertThrows(StackOverflowError.class, () -> apply(ledger, new Post("x", 666)));
     }
@@ -192,7 +192,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void typesAreFoundHoweverFarUp() {
+    void typeArgumentsAreResolvedThroughAllSuperclasses() {
         TypedStateMachine far = TypedStateMachine.of(new Far());
         assertEquals(List.of("a", "a"), far.<List<String>>result(apply(far, "a")));
         TypedStateMachine child = TypedStateMachine.of(new Ledger() {});

@@ -69,7 +69,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void whatHasAnOrderKeepsIt() {
+    void orderedCollectionsKeepTheirOrder() {
         Object[] given = {new LinkedHashSet<>(List.of(3, 1, 2)), Map.of(), List.of(3, 1, 2)};
         @Nullable Object[] found = codec.decode(codec.encode(given));
         assertEquals(List.of(3, 1, 2), new ArrayList<>((Set<?>) found[0]));
@@ -84,14 +84,14 @@ class ArgumentsTest {
     }
 
     @Test
-    void anOrderThatMayMeanSomethingStays() {
+    void anUnmodifiableViewKeepsItsOrder() {
         Set<Integer> ranked = Collections.unmodifiableSet(new LinkedHashSet<>(List.of(3, 1, 2)));
         @Nullable Object[] found = codec.decode(codec.encode(new Object[] {ranked, Map.of(), List.of()}));
         assertEquals(List.of(3, 1, 2), new ArrayList<>((Set<?>) found[0]));
     }
 
     @Test
-    void keysOfMapsAndSubclassesOfHashTablesHaveNoneThatDoes() {
+    void onlyHashTablesAndTheirViewsCountAsUnordered() {
         assertTrue(Containers.hasNoOrder(Map.of(1, 2).keySet()));
         assertTrue(Containers.hasNoOrder(new HashMap<>(Map.of(1, 2)).keySet()));
         assertTrue(Containers.hasNoOrder(new HashMap<Integer, Integer>() {

@@ -72,7 +72,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void whatAWriteHasMadeIsMadeAgain() {
+    void collectionsCreatedByWritesKeepTheirClassAndOrder() {
         State state = new State();
         LiveState live = STATE.of(state);
         List<Map<String, Integer>> maps = List.of(
@@ -121,7 +121,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void anOrderOfItsOwnComesBackWhereAConstructorMakesIt() {
+    void aCustomComparatorIsRestoredOnlyIfAConstructorCreatesIt() {
         State state = new State();
         LiveState live = STATE.of(state);
         Ranking ranking = new Ranking();
@@ -148,7 +148,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void aTypeThatHasChangedSinceDecidesItself() {
+    void aChangedFieldTypeOverridesTheStoredCollectionClass() {
         Before.Held old = new Before.Held();
         LiveState live =
                 new Codecs(List.of()).of(Before.Held.class, f -> true, "").of(old);
@@ -159,7 +159,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void argumentsAreWhatTheirTypeSays() {
+    void argumentsDoNotRecordTheirCollectionClass() {
         TypeCodec<Map<String, Integer>> codec = new Samples.TypeOf<Map<String, Integer>>() {}.codec();
         byte[] sorted = codec.encode(new TreeMap<>(Map.of("a", 1)));
         assertArrayEquals(codec.encode(new HashMap<>(Map.of("a", 1))), sorted);
@@ -172,7 +172,7 @@ class CollectionFormsTest {
 
     /** After a restore this member alone would forget nothing any more. */
     @Test
-    void aMapWithABoundThatAWriteHasMadeIsRefused() {
+    void aBoundedMapSubclassCreatedByAWriteIsRejected() {
         State state = new State();
         LiveState live = STATE.of(state);
         Map<String, Integer> harmless = new HashMap<>() {

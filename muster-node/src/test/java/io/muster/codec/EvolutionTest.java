@@ -105,7 +105,7 @@ class EvolutionTest {
     record Ordered(String first, int second) {}
 
     @Test
-    void theOrderOfComponentsDoesNotCount() {
+    void theOrderOfComponentsAffectsNeitherDecodingNorTheDigest() {
         record Swapped(int second, String first) {}
         Swapped swapped = reread(Ordered.class, new Ordered("x", 2), Swapped.class);
         assertEquals(new Swapped(2, "x"), swapped);
@@ -124,7 +124,7 @@ class EvolutionTest {
 
     /** As on a replica that makes the object anew while it applies the log. */
     @Test
-    void missingFieldsOfAClassAreAsItsConstructorMakesThem() {
+    void missingFieldsKeepTheirInitialValues() {
         Settings read = reread(Retries.class, new Retries(), Settings.class);
         assertEquals(1, read.retries);
         assertEquals(List.of("localhost"), read.hosts);
@@ -149,7 +149,7 @@ class EvolutionTest {
     }
 
     @Test
-    void aRecordMayMoveBelowASealedTypeOnlyWithItsName() {
+    void aBareRecordDoesNotDecodeAsASealedType() {
         TypeCodec<Samples.Figure> figures = codecs.of(Samples.Figure.class, "reader");
         byte[] bare = codecs.<Samples.Circle>of(Samples.Circle.class, "w").encode(new Samples.Circle(1));
         assertThrows(MalformedValueException.class, () -> figures.decode(bare));

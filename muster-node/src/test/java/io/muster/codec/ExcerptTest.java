@@ -56,7 +56,7 @@ class ExcerptTest {
     }
 
     @Test
-    void aCutCollectionSaysWhatIsMissing() {
+    void aTruncatedCollectionShowsHowManyElementsAreOmitted() {
         assertEquals("{'Shop.notes':['a','b','c']}", show("Shop.notes", 3));
         assertEquals("{'Shop.notes':['a','b','(1 more)']}", show("Shop.notes", 2));
         assertEquals("{'Shop.counts':{'a':1,'...':'(2 more)'}}", show("Shop.counts", 1));

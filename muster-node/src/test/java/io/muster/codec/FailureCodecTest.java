@@ -273,7 +273,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void theBytesTellNothingOfStackAndCause() {
+    void theEncodingOmitsTheStackTraceAndTheCause() {
         FailureCodec codec = codec();
         byte[] plain = codec.encode(new IllegalStateException("x"));
         IllegalStateException deep = deeper(20);
@@ -291,7 +291,7 @@ class FailureCodecTest {
      * The JVM drops its own texts once a method is compiled, so a replica could differ from another by warmth alone.
      */
     @Test
-    void textsThatTheVirtualMachineMakesUpAreLeftOut() {
+    void jvmGeneratedMessagesAreOmitted() {
         FailureCodec codec = codec();
         for (Throwable thrown : List.of(
                 thrownBy(() -> nothing().length()),
@@ -323,7 +323,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void longAndIllFormedMessagesAreMended() {
+    void longAndMalformedMessagesAreSanitized() {
         FailureCodec codec = codec();
         String text = through(codec, new IllegalStateException("\u20ac".repeat(5_000)))
                 .getMessage();

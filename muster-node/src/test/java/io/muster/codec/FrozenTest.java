@@ -71,7 +71,7 @@ class FrozenTest {
     }
 
     @Test
-    void isWrittenAsItWas() {
+    void aFrozenStateIgnoresLaterChanges() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         for (int i = 1; i < 5; i++) {
@@ -100,7 +100,7 @@ class FrozenTest {
     }
 
     @Test
-    void aLargeStateThatCanChangeIsNotFrozen() {
+    void aLargeMutableStateIsNotFrozen() {
         Changing changing = new Changing();
         LiveState live = state(changing);
         String text = "x".repeat(1 << 10);
@@ -116,7 +116,7 @@ class FrozenTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsFoundLateAndNamesItsField() {
+    void aDeferredEncodingFailureNamesItsField() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);
@@ -128,7 +128,7 @@ class FrozenTest {
     }
 
     @Test
-    void whatWaitsIsNoDeeperThanWhatDoesNot() {
+    void theDepthLimitAlsoAppliesToDeferredValues() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);

@@ -60,7 +60,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void nestedCountsMultiplyNoMemory() {
+    void nestedFalseCountsCauseNoLargeAllocation() {
         // Each level claims as many elements as bytes remain; room for all of them at each level would be gigabytes.
         record Nest(Nest[] inner) {}
         TypeCodec<Nest> codec = Samples.codec(Nest.class);
@@ -115,7 +115,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void whatCanBeWrittenCanBeRead() {
+    void theEncoderAndTheDecoderHaveTheSameDepthLimit() {
         TypeCodec<Chain> codec = Samples.codec(Chain.class);
         assertEquals(chain(64), codec.decode(codec.encode(chain(64))));
         assertDoesNotThrow(() -> codec.digest(chain(64)));
@@ -150,7 +150,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void constructorsAndValueTypesThatRefuseAreMalformedValues() {
+    void valuesThatTheirTypeRejectsAreReportedAsMalformed() {
         byte[] range = bytes(out -> {
             out.map(2);
             out.string("low");
@@ -211,7 +211,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void aNameThatStandsThereTwiceIsRefused() {
+    void aDuplicateMemberNameIsRejected() {
         byte[] bytes = bytes(out -> {
             out.map(2);
             out.string("low");
@@ -225,7 +225,7 @@ class HostileBytesTest {
 
     @Test
     @Tag("deep")
-    void mutatedAndCutValuesNeverEndInAnythingElse() {
+    void corruptValuesThrowOnlyMalformedValueException() {
         SplittableRandom random = new SplittableRandom(7);
         RandomValues values = new RandomValues(random);
         TypeCodec<RandomValues.Everything> codec = Samples.codec(RandomValues.Everything.class);

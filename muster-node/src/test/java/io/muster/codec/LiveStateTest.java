@@ -122,7 +122,7 @@ class LiveStateTest {
     }
 
     @Test
-    void contentComesBackIntoWhatTheConstructorMade() {
+    void aRestoreRefillsTheObjectsThatTheConstructorCreated() {
         Shop shop = new Shop();
         byte[] bytes = bytes(fill(shop, 20));
         Shop copy = new Shop();
@@ -170,7 +170,7 @@ class LiveStateTest {
     }
 
     @Test
-    void nothingOfAnOlderStateStays() {
+    void aRestoreDiscardsThePreviousState() {
         Shop shop = new Shop();
         LiveState live = state.of(shop);
         long empty = state.digest(shop);
@@ -208,7 +208,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aFieldThatTheBytesDoNotKnowIsAsTheConstructorMadeIt() {
+    void aFieldMissingFromTheSnapshotGetsItsInitialValue() {
         Outer.Shelf old = new Outer.Shelf();
         byte[] bytes =
                 bytes(new Codecs(List.of()).of(Outer.Shelf.class, f -> true, "").of(old));
@@ -275,7 +275,7 @@ class LiveStateTest {
 
     /** The parent has gone, and its field with it: that of the class itself is another one. */
     @Test
-    void aFieldThatHasGoneTakesNoPlaceOfOneThatIsThere() {
+    void aRemovedFieldDoesNotOverwriteAFieldOfTheSameName() {
         for (String gone : List.of("Aaa.balance", "Zzz.balance")) {
             Account account = new Account();
             Packer out = new Packer();
@@ -305,7 +305,7 @@ class LiveStateTest {
 
     /** Two classes have a field of this name, and only one of them another name than before. */
     @Test
-    void aRenamedClassIsToldFromItsParent() {
+    void fieldsOfARenamedClassAreDistinguishedFromInheritedOnes() {
         Payments payments = new Payments();
         ((Ledger) payments).entries.put("a", 1);
         payments.entries.add(7);
@@ -320,7 +320,7 @@ class LiveStateTest {
     }
 
     @Test
-    void fieldsThatStandThereTwiceAreRefused() {
+    void duplicateStoredFieldsAreRejected() {
         Packer out = new Packer();
         out.tuple(2);
         out.string("Shelf.count");

@@ -108,7 +108,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void fieldsOfASubclassDoNotCount() {
+    void theDigestIgnoresTheFieldsOfASubclass() {
         ObjectState state = state(Stock.class);
         Stock generated = new Stock() {
             final int more = 5;
@@ -146,7 +146,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void problemsNameTheFieldAndTheWayOut() {
+    void problemsNameTheFieldAndTheRemedy() {
         ObjectState state = state(Wrong.class);
         assertEquals(
                 List.of("NOT_ENCODABLE Wrong.lock: Lock", "OPEN_TYPE Wrong.any: Map<Long, Object>"),

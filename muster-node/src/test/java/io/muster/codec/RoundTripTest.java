@@ -384,7 +384,7 @@ class RoundTripTest {
     }
 
     @Test
-    void aValueCodecLooksAfterAForeignType() {
+    void aValueCodecEncodesAThirdPartyType() {
         record Page(URI address, List<URI> links) {}
         Codecs codecs = new Codecs(List.of(new UriCodec()));
         TypeCodec<Page> codec = codecs.of(Page.class, "test");

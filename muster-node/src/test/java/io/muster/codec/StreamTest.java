@@ -74,7 +74,7 @@ class StreamTest {
     }
 
     @Test
-    void whatIsLargerThanTheBufferPassesInOnePiece() {
+    void valuesLargerThanTheBufferRoundTrip() {
         byte[] large = new byte[5 * Packer.STREAM_BUFFER + 1];
         Arrays.fill(large, (byte) 7);
         String text = "\u00e6".repeat(Packer.STREAM_BUFFER);
@@ -92,7 +92,7 @@ class StreamTest {
     }
 
     @Test
-    void aLengthThatIsALieCostsNothing() {
+    void aFalseLengthCausesNoLargeAllocation() {
         for (int format : new int[] {0xc6, 0xdb, 0xdd, 0xdf}) {
             byte[] lie = {(byte) format, 0x03, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1, 2, 3};
             Allocation.bounded(lie.length, () -> {
@@ -109,7 +109,7 @@ class StreamTest {
     }
 
     @Test
-    void troubleOfTheStreamIsNoFaultOfTheValue() {
+    void aStreamFailureIsNotReportedAsAnInvalidValue() {
         IOException planted = new IOException("planted");
         TypeCodec<List<String>> codec = new Samples.TypeOf<List<String>>() {}.codec();
         List<String> value = new ArrayList<>();

@@ -40,7 +40,7 @@ class BellRaceTest {
     }
 
     @Test
-    void anOwnerNeverSleepsBesideItsWork() {
+    void theConsumerNeverMissesAWakeup() {
         Race.over(Scene::new)
                 .with(Scene::rest)
                 .with(scene -> scene.mailbox.offer(new Letter()))
@@ -49,7 +49,7 @@ class BellRaceTest {
     }
 
     @Test
-    void aLookBeforeTheWordIsNoticed() {
+    void theHarnessDetectsAQueueCheckBeforeTheSleepAnnouncement() {
         Race.over(Scene::new)
                 .with(Scene::restTooSoon)
                 .with(scene -> scene.mailbox.offer(new Letter()))
@@ -89,7 +89,7 @@ class BellRaceTest {
     }
 
     @Test
-    void aMissingFenceIsNoticed() {
+    void theHarnessDetectsAMissingFence() {
         Race.over(Unfenced::new).with(Unfenced::rest).with(Unfenced::ring).isLost(Unfenced::judge);
     }
 }

@@ -80,7 +80,7 @@ class DutyRunnerTest {
 
     /** A lock that it waits for inside the turn would use up the wake-up. */
     @Test
-    void whoIsStoppedInATurnDoesNotGoToSleep() {
+    void aRunnerStoppedDuringAnIterationDoesNotSleep() {
         clerk.mailbox.offer(new Note(runner::stop));
         runner.start();
         assertTrue(runner.join(LONG));
@@ -88,7 +88,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void anErrorEndsItForGoodAndIsTold() throws Exception {
+    void anErrorStopsTheRunnerAndIsReported() throws Exception {
         runner.start();
         Error error = new StackOverflowError("planted");
         clerk.mailbox.offer(new Note(() -> {
@@ -100,7 +100,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void tellsHowLongATurnHasBeenRunningWithoutGettingOn() throws Exception {
+    void reportsHowLongAnIterationHasMadeNoProgress() throws Exception {
         runner.start();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch leave = new CountDownLatch(1);

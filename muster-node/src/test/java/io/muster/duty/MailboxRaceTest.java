@@ -163,12 +163,12 @@ class MailboxRaceTest {
     }
 
     @Test
-    void everyLetterIsHandedOutOnceAndInTheOrderOfItsSender() {
+    void everyItemIsDeliveredOnceInTheOrderOfItsSender() {
         senders(Sound::new, 9).with(Scene::collect).holds(ROUNDS, MailboxRaceTest::everythingOnceAndInOrder);
     }
 
     @Test
-    void aFullMailboxTakesNoMoreThanItMay() {
+    void concurrentOffersRespectTheCapacity() {
         senders(Sound::new, 3).holds(ROUNDS, scene -> {
             scene.collect();
             int taken = 0;
@@ -181,19 +181,19 @@ class MailboxRaceTest {
     }
 
     @Test
-    void whatWasTakenBeforeTheEndIsHandedOutAtTheEnd() {
+    void everyAcceptedItemIsDeliveredByClose() {
         senders(Sound::new, 9).with(Scene::close).holds(ROUNDS, MailboxRaceTest::handedOutIfTaken);
     }
 
     @Test
-    void aPushThatDoesNotCompareIsNoticed() {
+    void theHarnessDetectsAPushWithoutCompareAndSet() {
         senders(capacity -> new Careless(false), 9)
                 .with(Scene::collect)
                 .isLost(MailboxRaceTest::everythingOnceAndInOrder);
     }
 
     @Test
-    void anEndInTwoStepsIsNoticed() {
+    void theHarnessDetectsANonAtomicClose() {
         senders(capacity -> new Careless(true), 9).with(Scene::close).isLost(MailboxRaceTest::handedOutIfTaken);
     }
 }

@@ -38,7 +38,7 @@ class MailboxTest {
 
     /** Guards against: calls that a failing loop has already drained are never answered. */
     @Test
-    void whatAFailedOwnerHasNotSeenComesOutAtTheEnd() {
+    void closeDeliversTheItemsThatAFailedDrainSkipped() {
         Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, bell);
         for (int i = 0; i < 3; i++) {
             mailbox.offer(new Letter(0, i));
@@ -55,7 +55,7 @@ class MailboxTest {
     }
 
     @Test
-    void whatIsLeftThereWakesNobodyUntilSomebodyRings() {
+    void aQuietOfferDoesNotWakeTheConsumerUntilSignaled() {
         int[] woken = new int[1];
         bell.wakeBy(() -> woken[0]++);
         Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, bell);
@@ -92,7 +92,7 @@ class MailboxTest {
     }
 
     @Test
-    void closingHandsOutWhatIsLeftAndRefusesTheRest() {
+    void closeDeliversPendingItemsAndRejectsNewOnes() {
         Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, bell);
         mailbox.offer(new Letter(0, 7));
         List<Integer> left = new ArrayList<>();

@@ -30,7 +30,7 @@ class FuzzRun {
 
     @ParameterizedTest
     @EnumSource
-    void nothingBreaks(Target target) throws IOException, InterruptedException {
+    void fuzzingFindsNoFailure(Target target) throws IOException, InterruptedException {
         assumeTrue(CLASS_PATH.contains("jazzer"), "only with -Pfuzz");
         Path work = Path.of("target", "fuzz", target.type().getSimpleName());
         Path found = Files.createDirectories(work.resolve("found"));

@@ -53,7 +53,7 @@ final class CompactionTest {
     }
 
     @Test
-    void segmentsThatNoGroupNeedsGoOnceThatIsDurable() {
+    void unneededSegmentsAreRemovedOnceTheCompactionIsDurable() {
         SegmentedLog log = longLog();
         List<String> all = device.list("log");
         write(log, compact(1, 600, 1));
@@ -76,7 +76,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aCompactionCostsNoWriteOrForceOfItsOwn() {
+    void aCompactionNeedsNoExtraWriteOrFsync() {
         SegmentedLog log = longLog();
         log.prepare();
         String active = "log/" + device.list("log").get(device.list("log").size() - 2);
@@ -88,7 +88,7 @@ final class CompactionTest {
     }
 
     @Test
-    void theNextSegmentIsMadeFromAnOldOneWhichIsOverwrittenWithZeros() {
+    void aRecycledSegmentIsZeroedBeforeReuse() {
         SegmentedLog log = longLog();
         write(log, compact(1, 590, 1), compact(2, 6, 2));
         log.force();
@@ -111,7 +111,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aLogGoesOnForEverInBoundedSpace() {
+    void regularCompactionBoundsTheNumberOfSegments() {
         SegmentedLog log = longLog();
         write(log, compact(2, 6, 2));
         for (int i = 0; i < 600; i++) {
@@ -128,7 +128,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aLogWithoutItsFirstSegmentsComesBackAfterAnyStop() {
+    void aCompactedLogReopensAfterACrashOrACleanStop() {
         SegmentedLog log = longLog();
         write(log, compact(2, 3, 1), compact(1, 333, 1));
         log.force();
@@ -166,7 +166,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aMissingSegmentIsDamageIfAGroupNeedsItElseNot() {
+    void aMissingSegmentIsDamageOnlyIfAGroupNeedsIt() {
         SegmentedLog log = longLog();
         write(log, compact(1, 333, 1), compact(2, 3, 1));
         log.force();
@@ -240,7 +240,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aFullDiskLeavesTheLogTheRoomThatItHas() {
+    void aLogOnAFullDiskContinuesWithRecycledSegments() {
         SegmentedLog log = longLog();
         device.failWith((op, name) -> {
             if (op == CrashDevice.Op.CREATE) {
@@ -272,7 +272,7 @@ final class CompactionTest {
 
     /** With more than 4096 groups a checkpoint has several parts, and a crash may leave only the first of them. */
     @Test
-    void theLogGoesOnBehindHalfACheckpoint() {
+    void theLogContinuesAfterATornCheckpoint() {
         LogOptions options = new LogOptions(2 << 20, 512, true);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         List<Write> votes = new ArrayList<>();
@@ -302,7 +302,7 @@ final class CompactionTest {
     }
 
     @Test
-    void withoutForceOldSegmentsWaitForTheNextOne() {
+    void withoutFsyncOldSegmentsAreRemovedAtTheNextRollover() {
         LogOptions options = new LogOptions(32 << 10, 512, false);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         for (int i = 0; i < 40; i++) {

@@ -39,7 +39,7 @@ final class CrashHistoryTest {
 
     @Test
     @Tag("MU62")
-    void noFailedForceLosesWhatWasAcknowledged() {
+    void aFailedFsyncLosesNoAcknowledgedWrite() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             new History(seed).live(Mode.FAILURES);
         }
@@ -47,7 +47,7 @@ final class CrashHistoryTest {
 
     @Test
     @Tag("MU64")
-    void noRotLosesWhatWasProven() {
+    void corruptionNeverSilentlyDropsWritesProvenDurable() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             new History(seed).live(Mode.ROT);
         }

@@ -21,7 +21,7 @@ final class DirectoryLockTest {
     private Path temp;
 
     @Test
-    void isHeldByOneAtATime() {
+    void theLockIsExclusive() {
         Path data = temp.resolve("data");
         try (DirectoryLock first = DirectoryLock.take(data)) {
             assertTrue(first.held());
@@ -80,7 +80,7 @@ final class DirectoryLockTest {
     }
 
     @Test
-    void cannotBeTakenWhereNobodyMayWrite() throws IOException {
+    void anUnusableDirectoryIsReportedWithARemedy() throws IOException {
         Path file = java.nio.file.Files.createFile(temp.resolve("file"));
         assertThrows(LogFailedException.class, () -> DirectoryLock.take(file.resolve("data")));
         LogFailedException refused = assertThrows(LogFailedException.class, () -> DirectoryLock.take(file));

@@ -36,7 +36,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void aLogOnFilesComesBack() {
+    void aLogOnRealFilesReopens() {
         SegmentedLog log = Logs.open(device());
         log.write(List.of(new Write.Append(1, 1, Logs.entries(1, 500, 1, 300))));
         log.force();
@@ -94,7 +94,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void refusesWhatIsThereAndWhatIsNot() {
+    void creatingAnExistingFileOrUsingAMissingOneFails() {
         device().create("a", 1).close();
         assertThrows(UncheckedIOException.class, () -> device().create("a", 1));
         assertThrows(UncheckedIOException.class, () -> device().open("b"));
@@ -102,7 +102,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void asksForRoomBeforeItTakesTheRestOfTheDisk() {
+    void freeSpaceIsCheckedBeforeAFileIsCreated() {
         assertTrue(device().capacity("log") >= device().room("log"), "also before that directory is there");
         NoSpaceException full = assertThrows(NoSpaceException.class, () -> device().create("log/a", Long.MAX_VALUE));
         String message = String.valueOf(full.getMessage());
@@ -111,7 +111,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void knowsAFullDiskByWhatTheSystemSays() {
+    void aFullDiskIsRecognizedByTheSystemMessage() {
         Path file = temp.resolve("a");
         List<IOException> full = List.of(
                 new IOException("No space left on device"),
@@ -151,7 +151,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void refusesNamesThatLeadOutside() {
+    void rejectsPathsOutsideTheDataDirectory() {
         for (String name : List.of("../x", "/etc/passwd", "log/../x", "", ".", "a//b", "a\\b", "log/.hidden/x")) {
             assertThrows(IllegalArgumentException.class, () -> device().open(name), name);
         }

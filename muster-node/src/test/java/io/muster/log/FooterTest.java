@@ -71,7 +71,7 @@ final class FooterTest {
     }
 
     @Test
-    void aFinishedSegmentIsSealedWithOneWriteAndNoForce() {
+    void aFinishedSegmentIsSealedOnlyOnce() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(new Write.Append(1, 1, Logs.entries(1, 30, 1, 700))));
         log.prepare();
@@ -113,7 +113,7 @@ final class FooterTest {
 
     /** Rot is the only way to see from outside that something was not read. */
     @Test
-    void whatAStartDoesNotReadIsFoundSoonAfterIt() {
+    void damageThatStartupSkipsIsFoundByTheBackgroundCheck() {
         sealedLog();
         String name = segments().get(2);
         assertTrue(hasFooter(device, name));
@@ -135,7 +135,7 @@ final class FooterTest {
     }
 
     @Test
-    void whatAReadFindsWrongStopsTheNextStart() {
+    void damageFoundByAReadPreventsTheNextStart() {
         sealedLog();
         String name = segments().get(2);
         flip(device, name, 20_000);
@@ -153,7 +153,7 @@ final class FooterTest {
     /** A leader may count on this node for them: it must not say that it holds what it has not read. */
     @Test
     @Tag("S7")
-    void whatIsNotKnownToBeCommittedIsReadAtTheStart() {
+    void segmentsWithUncommittedEntriesAreReadAtStartup() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(
                 new Write.Append(2, 1, Logs.entries(1, 2, 1, 700)),
@@ -167,7 +167,7 @@ final class FooterTest {
 
     @Test
     @Tag("deep")
-    void aFooterThatIsDamagedOrOfAnotherSegmentIsNone() {
+    void aDamagedOrMisplacedFooterIsIgnored() {
         sealedLog();
         String name = segments().get(3);
         int length = ByteBuffer.wrap(device.bytes(name)).getInt(LIMIT + 40);
@@ -191,7 +191,7 @@ final class FooterTest {
 
     /** No checksum finds it; only a program that is wrong writes it. */
     @Test
-    void aFooterThatLiesEndsTheRunThatMayHaveBelievedIt() {
+    void aFooterThatContradictsItsSegmentFailsTheLogUntilRestart() {
         sealedLog();
         String name = segments().get(3);
         byte[] bytes = device.bytes(name).clone();
@@ -219,7 +219,7 @@ final class FooterTest {
     }
 
     @Test
-    void aDamagedFooterIsToldAndHarmless() {
+    void aDamagedFooterIsReportedAsHarmless() {
         sealedLog().close();
         String name = segments().get(3);
         assertEquals(List.of(), new LogCheck(device).run());
@@ -278,7 +278,7 @@ final class FooterTest {
     }
 
     @Test
-    void aFooterWhoseSegmentEndsElsewhereIsNone() {
+    void aFooterWithTheWrongSegmentEndIsIgnored() {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));
@@ -303,7 +303,7 @@ final class FooterTest {
 
     /** The file keeps its bytes, and is another segment under another salt. */
     @Test
-    void theFooterOfAnEarlierUseOfAFileIsNone() {
+    void theOldFooterOfARecycledFileIsIgnored() {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));
@@ -335,7 +335,7 @@ final class FooterTest {
 
     /** With truncations, compactions, several groups and terms: footers lead to what their segments lead to. */
     @Test
-    void aStartFromFootersFindsWhatAStartFromSegmentsFinds() {
+    void recoveryGivesTheSameLogWithAndWithoutFooters() {
         int footers = 0;
         for (int seed = 0; seed < 60; seed++) {
             CrashDevice disk = new CrashDevice();

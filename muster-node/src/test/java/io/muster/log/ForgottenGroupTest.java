@@ -33,7 +33,7 @@ final class ForgottenGroupTest {
     }
 
     @Test
-    void itsSegmentsGoAtOnce() {
+    void theSegmentsOfAForgottenGroupAreReleasedAtOnce() {
         SegmentedLog log = longLog();
         log.forget(2);
         log.force();
@@ -43,7 +43,7 @@ final class ForgottenGroupTest {
 
     /** Its records stay in segments that others need, before and behind the checkpoint from which a start goes on. */
     @Test
-    void recordsThatAreLeftReviveNothing() {
+    void remainingRecordsDoNotRestoreAForgottenGroup() {
         SegmentedLog log = Logs.open(device);
         append(log, 1, 1, 3, 300);
         append(log, 2, 1, 3, 300);
@@ -64,7 +64,7 @@ final class ForgottenGroupTest {
 
     /** Wherever the segment ends: there is a place for the record, or the next one begins. */
     @Test
-    void itIsGoneHoweverLittleRoomThereIs() {
+    void aGroupIsForgottenAtAnyFillLevelOfTheSegment() {
         for (int filled = 0; filled < 80; filled++) {
             CrashDevice full = new CrashDevice();
             SegmentedLog log = Logs.open(full);

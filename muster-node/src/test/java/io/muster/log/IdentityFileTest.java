@@ -22,7 +22,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void isMadeOnceAndReadAgain() {
+    void theIdentityIsCreatedOnceAndSurvivesRestarts() {
         LogIdentity made = open(device, Logs.OWNER, 1).identity();
         assertNotEquals(0, made.incarnation());
         assertTrue(made.cleanStop());
@@ -40,7 +40,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void keepsNamesOfAnyScript() {
+    void keepsNonAsciiNodeIds() {
         LogOwner owner = new LogOwner(new UUID(5, 6), "узел-\uD83D\uDE00", 9);
         open(device, owner, 1);
         assertEquals(owner, open(device, owner, 2).identity().owner());
@@ -63,7 +63,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aNodeThatHasLeftItsClusterIsNeverFoundThereAgain() {
+    void aChangeOfTheClusterIdIsPermanent() {
         UUID next = new UUID(7, 8);
         IdentityFile file = open(device, Logs.OWNER, 1);
         LogIdentity.Successor successor = file.identity().succeededBy(next, 99);
@@ -86,7 +86,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aSecondTryToLeaveTheClusterDoesNotTearTheOnlyDurableCopy() {
+    void aRepeatedClusterChangeDoesNotTearTheOnlyDurableCopy() {
         for (int seed = 0; seed < 400; seed++) {
             CrashDevice disk = new CrashDevice();
             IdentityFile killed = open(disk, Logs.OWNER, 1);
@@ -104,7 +104,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void theClusterThatAStartHasFoundIsThereAfterAPowerLoss() {
+    void theClusterIdReadAtStartupSurvivesAPowerLoss() {
         IdentityFile killed = open(device, Logs.OWNER, 1);
         LogIdentity.Successor successor = killed.identity().succeededBy(new UUID(7, 8), 99);
         killed.succeed(successor);
@@ -117,7 +117,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void everyClusterThatWasGivenUpIsRememberedOnce() {
+    void eachFormerClusterIdIsRecordedOnce() {
         IdentityFile file = open(device, Logs.OWNER, 1);
         UUID first = file.identity().clusterId();
         for (int cluster = 1; cluster <= 80; cluster++) {
@@ -152,7 +152,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aSpoiledNewestSlotNeverMakesARunningLogCleanOrNew() {
+    void aDamagedSlotNeverMakesACrashedLogAppearCleanOrNew() {
         SegmentedLog log = Logs.open(device);
         log.write(java.util.List.of(Logs.vote(1, 1, 5, 3)));
         log.force();
@@ -183,7 +183,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aCrashWhileItIsMadeLeavesNothingOrAll() {
+    void creationIsAtomicUnderCrashes() {
         for (int seed = 0; seed < 300; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             CrashDevice disk = new CrashDevice();
@@ -214,7 +214,7 @@ final class IdentityFileTest {
 
     /** Guards against: recovery ends with an exception that names no file. */
     @Test
-    void anIntactChecksumOverNonsenseIsRefused() {
+    void invalidContentWithAValidChecksumIsRejected() {
         open(device, Logs.OWNER, 1);
         java.nio.ByteBuffer bytes =
                 java.nio.ByteBuffer.wrap(device.bytes(IdentityFile.NAME).clone());

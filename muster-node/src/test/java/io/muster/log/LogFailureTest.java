@@ -50,7 +50,7 @@ final class LogFailureTest {
 
     @Test
     @Tag("MU62")
-    void aFailedForceIsNeverTriedAgain() {
+    void aFailedFsyncIsNeverRetried() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 2)));
         log.force();
@@ -75,7 +75,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aFailedWriteIsFinal() {
+    void aFailedWriteStopsTheLog() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, SEGMENT);
         LogFailedException first = assertThrows(LogFailedException.class, () -> log.write(List.of(append(1, 2))));
@@ -101,7 +101,7 @@ final class LogFailureTest {
 
     /** What was done to an earlier file of that name may be forgotten by a power loss, and a rename after it kept. */
     @Test
-    void theNameOfAnUnfinishedSegmentNeverComesBack() {
+    void temporarySegmentNamesAreNeverReused() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, "log/0000000000000002-");
         assertThrows(UncheckedIOException.class, log::prepare);
@@ -125,7 +125,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aFullDiskWhenTheNextSegmentIsNeededIsWaitedOut() {
+    void writesResumeAfterAFullDiskHasBlockedARollover() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);
@@ -155,7 +155,7 @@ final class LogFailureTest {
 
     /** Else its snapshots would go, and after a crash the log would begin behind one that is not there. */
     @Test
-    void aGroupIsNotForgottenBeforeThereIsRoomToSaySo() {
+    void aGroupIsNotForgottenWhileTheDiskIsFull() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);
@@ -187,7 +187,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aUnitLargerThanASegmentGoesOnWhereAFullDiskHasStoppedIt() {
+    void aBatchLargerThanASegmentResumesAfterAFullDisk() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);
@@ -213,7 +213,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aSegmentThatCannotBeForcedIsFinalToo() {
+    void aFailedFsyncOfANewSegmentStopsTheLog() {
         SegmentedLog log = Logs.open(device);
         fail(Op.FORCE, "log/0000000000000002-");
         LogFailedException first = assertThrows(LogFailedException.class, log::prepare);
@@ -223,7 +223,7 @@ final class LogFailureTest {
 
     @Test
     @Tag("MU66")
-    void aNameThatCannotBeForcedIsFinalToo() {
+    void aFailedDirectoryFsyncStopsTheLog() {
         SegmentedLog log = Logs.open(device);
         fail(Op.FORCE_DIRECTORY, "log");
         LogFailedException first = assertThrows(LogFailedException.class, log::prepare);
@@ -232,7 +232,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void rotMetWhileReadingIsNamedAndFinal() {
+    void corruptionFoundByAReadIsLocatedAndStopsTheLog() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 2)));
         log.force();
@@ -263,7 +263,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void moreGroupsThanASegmentCanRepeatAreRefused() {
+    void moreGroupsThanFitACheckpointAreRejected() {
         SegmentedLog log = Logs.open(device);
         int max = Logs.SMALL.groupsMax();
         for (int group = 1; group <= max; group++) {

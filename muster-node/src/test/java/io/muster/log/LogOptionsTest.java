@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LogOptionsTest {
     @Test
-    void theDefaultsTakeTheLargestEntry() {
+    void theDefaultsAllowTheLargestEntry() {
         assertEquals(RecordFormat.PAYLOAD_MAX, LogOptions.DEFAULT.payloadBytesMax());
     }
 

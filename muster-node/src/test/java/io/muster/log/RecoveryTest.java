@@ -26,7 +26,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aCleanStopGoesOnInPlace() {
+    void theLogContinuesInTheSameSegmentAfterACleanStop() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();
@@ -41,7 +41,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aKillGoesOnInAFreshSegment() {
+    void theLogContinuesInANewSegmentAfterACrash() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.force();
@@ -59,7 +59,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void garbageBehindACleanEndIsNotBuiltUpon() {
+    void garbageAfterACleanEndCausesANewSegment() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();
@@ -72,7 +72,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void rotAnywhereBeforeACleanEndIsDamage() {
+    void anyCorruptionBeforeACleanEndIsDamage() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();
@@ -108,7 +108,7 @@ final class RecoveryTest {
 
     @Test
     @Tag("MU75")
-    void aTruncationComesBackForItsGroupOnly() {
+    void aRecoveredTruncationAffectsOnlyItsGroup() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 6), new Write.Append(2, 1, Logs.entries(1, 6, 3, 50))));
         log.write(List.of(new Write.TruncateSuffix(1, 2, 3, 2)));
@@ -119,7 +119,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void withoutForceAKillStillLosesNothing() {
+    void withoutFsyncAProcessCrashStillLosesNothing() {
         LogOptions options = new LogOptions(32 << 10, 512, false);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         for (int i = 1; i < 400; i++) {
@@ -132,7 +132,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void anEmptyLogIsNotTakenForANewOne() {
+    void losingAllSegmentsIsDamageAfterACrash() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 1)));
         log.force();
@@ -141,7 +141,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void anEmptyLogAfterACleanStopIsNotTakenForANewOneEither() {
+    void losingAllSegmentsIsDamageAfterACleanStop() {
         Logs.open(device).close();
         device.lose(SEGMENT);
         assertThrows(LogDamagedException.class, () -> Logs.open(device));
@@ -204,7 +204,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void anIntactBatchThatContinuesAnotherChainIsNotPartOfThisOne() {
+    void aBatchWithTheWrongPredecessorChecksumIsDiscarded() {
         CrashDevice disk = withRecord(0x01, 0);
         ByteBuffer bytes = ByteBuffer.wrap(disk.bytes(SEGMENT).clone());
         SegmentHeader header = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
@@ -216,7 +216,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aCheckpointThatSaysOtherThanTheRecordsBeforeItIsDamage() {
+    void aCheckpointThatContradictsEarlierRecordsIsDamage() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(Logs.vote(1, 1, 3, 1), append(1, 300), Logs.vote(1, 2, 4, 1)));
         log.force();
@@ -247,7 +247,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void theRunIsNotedAsStartedBeforeAnythingIsWritten() {
+    void theCleanStopFlagIsClearedBeforeTheFirstWrite() {
         Logs.open(device).close();
         byte[] before = device.bytes(IdentityFile.NAME).clone();
         device.trace.clear();
@@ -294,7 +294,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void theBlockSizeMayNot() {
+    void theBlockSizeCannotChangeBetweenRuns() {
         Logs.open(device).close();
         LogOptions other = new LogOptions(32 << 10, 4096, true);
         assertThrows(LogFailedException.class, () -> Logs.open(device, other, new SplittableRandom(1)));

@@ -35,7 +35,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aLogOfManySegmentsComesBackAfterAKill() {
+    void aLogOfManySegmentsReopensAfterACrash() {
         logOfManySegments();
         assertTrue(device.list("log").size() >= 7);
         SegmentedLog again = Logs.open(device);
@@ -125,7 +125,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aUnitThatFitsCostsOneWriteAndOneForce() {
+    void aBatchThatFitsASegmentCostsOneWriteAndOneFsync() {
         SegmentedLog log = Logs.open(device);
         log.prepare();
         device.trace.clear();
@@ -147,7 +147,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aUnitLargerThanASegmentIsSplitAndOldSegmentsAreForcedFirst() {
+    void aBatchLargerThanASegmentIsSplitAndSyncedInOrder() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(Logs.vote(2, 1, 1, 1)));
         device.trace.clear();
@@ -195,7 +195,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aUnitSplitOverSegmentsSurvivesAnyCrashAsAPrefix() {
+    void aBatchSplitOverSegmentsSurvivesAnyCrashAsAPrefix() {
         for (int seed = 0; seed < 200; seed++) {
             RandomGenerator random = new SplittableRandom(seed);
             CrashDevice disk = new CrashDevice();
@@ -219,7 +219,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aLargeUnitBecomesBatchesOfAMegabyteUnderOneForce() {
+    void aLargeWriteIsSplitIntoMegabyteBatchesWithOneFsync() {
         LogOptions options = new LogOptions(24 << 20, 512, true);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         device.trace.clear();
@@ -234,7 +234,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aUnitLargerThanTheImageIsWrittenInSeveralCallsUnderOneForce() {
+    void aBatchLargerThanTheBufferTakesSeveralWritesAndOneFsync() {
         LogOptions options = new LogOptions(24 << 20, 4096, true);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         device.trace.clear();
@@ -249,7 +249,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void truncationsReachBackOverSegments() {
+    void aTruncationCanSpanSegments() {
         SegmentedLog log = logOfManySegments();
         log.write(List.of(
                 new Write.TruncateSuffix(1, 1, 100, 2), new Write.Append(1, 2, Logs.entries(100, 130, 2, 300))));
@@ -263,7 +263,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("MU64")
-    void anyRotInAFinishedSegmentIsDamage() {
+    void anyCorruptionInAFinishedSegmentIsDamage() {
         logOfManySegments();
         String name = "log/" + device.list("log").get(2);
         RandomGenerator random = new SplittableRandom(3);
@@ -309,7 +309,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aRottenLinkOfTheNewestSegmentIsDamage() {
+    void aCorruptLinkInTheNewestSegmentIsDamage() {
         SegmentedLog log = logOfManySegments();
         log.mark();
         String name = "log/" + device.list("log").getLast();

@@ -82,7 +82,7 @@ final class TornTailTest {
     }
 
     @Test
-    void anUnspoiledLogIsWhole() {
+    void anUndamagedLogIsComplete() {
         opensWith(4, device.bytes(SEGMENT), "as it was");
     }
 
@@ -101,7 +101,7 @@ final class TornTailTest {
 
     @Test
     @Tag("deep")
-    void zerosFromAnyByteOfTheLastBatchesOnKeepWhatIsBeforeThem() {
+    void aZeroedTailKeepsTheBatchesBeforeIt() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
             byte[] spoiled = whole.clone();
@@ -141,7 +141,7 @@ final class TornTailTest {
     }
 
     @Test
-    void garbageFromAnyByteOfTheLastBatchOnIsCut() {
+    void aGarbageTailInTheLastBatchIsTruncated() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = start(4); at < payloadEnd(whole, start(4)); at += 7) {
             byte[] spoiled = whole.clone();
@@ -173,14 +173,14 @@ final class TornTailTest {
     }
 
     @Test
-    void aWriteThatWentToAnotherPlaceIsDamage() {
+    void aMisdirectedWriteIsDamage() {
         byte[] spoiled = device.bytes(SEGMENT).clone();
         System.arraycopy(spoiled, start(3), spoiled, start(2), ends.get(3) - start(3));
         isDamaged(spoiled, 2, "misdirected");
     }
 
     @Test
-    void everyByteOfTheFirstSegmentHeaderMayRot() {
+    void corruptionOfTheFirstHeaderCopyIsTolerated() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = 0; at < 128; at++) {
             byte[] spoiled = whole.clone();
@@ -232,7 +232,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU65")
-    void aHeaderUnderAnotherSaltIsNoHeader() {
+    void aBatchHeaderWithAnotherSaltIsInvalid() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
         SegmentHeader other = new SegmentHeader(
@@ -249,7 +249,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aHeaderAtAnotherOffsetIsNoHeader() {
+    void aBatchHeaderAtAnotherOffsetIsInvalid() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
         assertTrue(Batch.read(bytes, start(3), ours, start(3) + 512) == null);

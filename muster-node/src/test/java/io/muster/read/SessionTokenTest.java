@@ -18,7 +18,7 @@ class SessionTokenTest {
     private static final UUID CLUSTER = new UUID(0x0102_0304_0506_0708L, -2);
 
     @Test
-    void aTokenComesBackFromItsText() {
+    void aTokenRoundTripsThroughText() {
         for (String group : new String[] {"a", "default", "g".repeat(63)}) {
             for (long index : new long[] {0, 1, Long.MAX_VALUE}) {
                 SessionToken token = new SessionToken(CLUSTER, group, index);
@@ -30,7 +30,7 @@ class SessionTokenTest {
 
     /** Every later version must read it. */
     @Test
-    void theFormatStays() {
+    void theTextFormatIsStable() {
         SessionToken token = new SessionToken(CLUSTER, "default", 42);
         assertEquals("AQECAwQFBgcI__________4AAAAAAAAAKmRlZmF1bHQ", token.text());
     }
@@ -38,7 +38,7 @@ class SessionTokenTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", " ", "x", "AQ", "<script>", "AgECAwQFBgcI__________4AAAAAAAAAKmRlZmF1bHQ", "\n\u0000", "é"})
-    void garbageIsNamedAndRefused(String text) {
+    void anInvalidTokenIsRejectedWithAPrintableMessage(String text) {
         SessionTokenException refused = assertThrows(SessionTokenException.class, () -> SessionToken.parse(text));
         assertEquals(Outcome.DEFINITE, refused.outcome());
         assertFalse(refused.retryable());
@@ -46,7 +46,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void whateverComesIsATokenOrRefused() {
+    void mutatedTextEitherParsesOrIsRejected() {
         Random random = new Random(3);
         String valid = new SessionToken(CLUSTER, "default", 42).text();
         for (int i = 0; i < 20_000; i++) {
@@ -65,7 +65,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void aSessionNeverGoesBackAndTravelsAsText() {
+    void positionsNeverDecreaseAndRoundTripThroughText() {
         ClientSession session = ClientSession.begin();
         assertEquals("", session.text());
         assertEquals(0, session.index("default"));
@@ -108,7 +108,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void optionsSayWhatIsMissing() {
+    void invalidReadOptionsAreRejected() {
         Duration second = Duration.ofSeconds(1);
         assertThrows(IllegalArgumentException.class, () -> ReadOptions.of(Consistency.BOUNDED, second));
         assertThrows(IllegalArgumentException.class, () -> ReadOptions.bounded(Duration.ZERO, second));

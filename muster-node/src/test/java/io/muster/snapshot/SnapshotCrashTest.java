@@ -92,7 +92,7 @@ class SnapshotCrashTest {
 
     /** The log is cut on the word of the process that has seen the snapshot. */
     @Test
-    void whatTheNextProcessSeesIsThereAfterAPowerLoss() {
+    void aSnapshotSeenAfterACrashSurvivesALaterPowerLoss() {
         boolean ended = false;
         for (int operation = 0; !ended; operation++) {
             CrashDevice disk = new CrashDevice();
@@ -155,7 +155,7 @@ class SnapshotCrashTest {
     }
 
     @Test
-    void aDownloadGoesOnWhereTheMachineStopped() {
+    void aDownloadResumesAfterACrash() {
         byte[] all = content(20, BYTES);
         SnapshotContent expected = contentOf(all);
         for (int keepOf8 : List.of(0, 4, 8)) {

@@ -58,7 +58,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void theFirstAnswerTellsHowMuchThereIsAndThenAWindowIsOnItsWay() {
+    void theFirstResponseGivesTheLengthAndOpensTheRequestWindow() {
         assertEquals(List.of(new Ask(0, 10)), asks());
         assertNull(download.content());
         answer(new Ask(0, 10));
@@ -69,7 +69,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void theLastPieceIsAsLongAsWhatIsLeft() {
+    void theLastChunkHasTheRemainingLength() {
         while (!download.whole()) {
             asks().forEach(this::answer);
             takeAll();
@@ -81,7 +81,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void noMoreIsAskedForThanThePaceAllows() {
+    void requestsRespectTheRateLimit() {
         Pace pace = new Pace(1000, 1000, 1_000_000, SECOND);
         SnapshotDownload fast = new SnapshotDownload(pace, 0, new SnapshotContent(1L << 40, 1), now);
         long asked = 0;
@@ -102,7 +102,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void silenceMeansThatWhatIsMissingIsAskedForAgain() {
+    void missingChunksAreRequestedAgainAfterATimeout() {
         answer(asks().getFirst());
         takeAll();
         assertEquals(3, asks().size());
@@ -119,7 +119,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void aNewConnectionIsAskedAtOnce() {
+    void aReconnectRepeatsOpenRequestsAtOnce() {
         answer(asks().getFirst());
         takeAll();
         List<Ask> lost = asks();
@@ -129,7 +129,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void itGoesOnWhereAnEarlierTryHasEnded() {
+    void aDownloadResumesAtTheGivenOffset() {
         download = new SnapshotDownload(PACE, 37, content, now);
         assertEquals(List.of(new Ask(37, 10), new Ask(47, 10), new Ask(57, 10)), asks());
         download = new SnapshotDownload(PACE, all.length, content, now);
@@ -138,7 +138,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void anEmptySnapshotIsWholeWithItsFirstAnswer() {
+    void anEmptySnapshotIsCompleteAfterTheFirstResponse() {
         asks();
         assertTrue(download.received(new SnapshotContent(0, 0), 0, Payload.EMPTY, now));
         assertNull(download.take());
@@ -146,7 +146,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void otherContentIsNotMixedIn() {
+    void chunksOfAnotherSnapshotAreRejected() {
         asks();
         answer(new Ask(0, 10));
         assertFalse(download.received(new SnapshotContent(96, 77), 10, piece(10, 10), now));
@@ -158,7 +158,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void whatWasNotAskedForIsIgnored() {
+    void unrequestedChunksAreIgnored() {
         asks();
         answer(new Ask(0, 10));
         List<Payload> wrong = List.of(Payload.EMPTY, piece(10, 9), piece(10, 11));
@@ -175,7 +175,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void aPaceIsOne() {
+    void allTransferLimitsMustBePositive() {
         assertThrows(IllegalArgumentException.class, () -> new Pace(0, 1, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 0, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 1, 0, 1));
@@ -184,7 +184,7 @@ class SnapshotDownloadTest {
 
     /** A network that loses, doubles, delays and reorders questions and answers. */
     @Test
-    void itEndsWithAllBytesInWhateverOrderTheyCome() {
+    void aDownloadCompletesWhateverTheOrderOfItsChunks() {
         for (int seed = 0; seed < 500; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int from = random.nextBoolean() ? 0 : random.nextInt(all.length);

@@ -30,7 +30,7 @@ class SnapshotStoreTest {
     private final SnapshotStore store = Snapshots.open(disk);
 
     @Test
-    void whatWasWrittenIsReadWhateverItsLength() {
+    void snapshotsOfAnyLengthRoundTrip() {
         for (int bytes : List.of(0, 1, CHUNK - 1, CHUNK, CHUNK + 1, 10 * CHUNK, 12 * CHUNK + 7)) {
             int group = bytes + 1;
             take(store, group, 7, bytes);
@@ -42,7 +42,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aRealFileOfTheDefaultChunksWorksToo(@TempDir Path directory) {
+    void snapshotsRoundTripOnRealFilesWithTheDefaultChunkSize(@TempDir Path directory) {
         byte[] all = content(5, 3 * SnapshotStore.CHUNK_BYTES_MAX + 4711);
         SnapshotStore real =
                 SnapshotStore.open(new FileDevice(directory), Snapshots.CLUSTER, SnapshotStore.CHUNK_BYTES_MAX);
@@ -59,7 +59,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void theNewestOfEachGroupStays() {
+    void onlyTheNewestSnapshotOfEachGroupIsKept() {
         take(store, 1, 10, 500);
         take(store, -1, 10, 500);
         take(store, 1, 20, 500);
@@ -72,7 +72,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void whatIsBeingReadStaysUntilItsLastReaderIsDone() {
+    void aSnapshotIsKeptUntilItsLastReaderCloses() {
         take(store, 1, 10, 500);
         SnapshotReader first = store.read(1, mark(10).last()).orElseThrow();
         SnapshotReader second = store.read(1, mark(10).last()).orElseThrow();
@@ -88,7 +88,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void theBeginningOfAnOlderSnapshotGoesWithTheNextOne() {
+    void aNewerSnapshotRemovesAnOlderPartialDownload() {
         SnapshotContent expected = new SnapshotContent(1000, 5);
         for (int index : List.of(10, 20, 30)) {
             SnapshotWriter writer = store.receive(1, mark(index), expected);
@@ -113,7 +113,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void whatIsNotCommittedLeavesNothingBehind() {
+    void anUncommittedSnapshotLeavesNoFile() {
         take(store, 1, 10, 500);
         store.write(1, mark(20)).close();
         try (SnapshotWriter writer = store.write(1, mark(20))) {
@@ -124,7 +124,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aRefusalOfTheDiskAtAnyPointLeavesTheOldSnapshotAndNoSpaceTaken() {
+    void aDiskErrorAtAnyStepKeepsTheOldSnapshotAndFreesTheSpace() {
         int refused = 0;
         for (int operation = 0; operation < 100; operation++) {
             CrashDevice other = new CrashDevice();
@@ -152,7 +152,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aSnapshotForWhichThereIsNoRoomIsNotBegun() {
+    void aDownloadDoesNotStartWithoutEnoughFreeSpace() {
         disk.room(1000);
         SnapshotContent large = new SnapshotContent(1001, 5);
         NoSpaceException refused = assertThrows(NoSpaceException.class, () -> store.receive(1, mark(10), large));
@@ -161,7 +161,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aDamagedNewestIsReportedAndAnOlderOneOfferedBesideIt() {
+    void aDamagedNewestSnapshotIsReportedAndTheOlderOneStaysAvailable() {
         take(store, 1, 10, 500);
         assertTrue(store.read(1, mark(10).last()).isPresent(), "read when the process ends");
         take(store, 1, 20, 500);
@@ -201,7 +201,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aMarkStandsForSomething() {
+    void aSnapshotAtIndexZeroIsRejected() {
         assertThrows(IllegalArgumentException.class, () -> new SnapshotMark(EntryId.ZERO, mark(1).members()));
     }
 }

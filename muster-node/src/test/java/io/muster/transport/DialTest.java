@@ -51,7 +51,7 @@ class DialTest {
     }
 
     @Test
-    void waitsLongerAfterEachFailureButNeverLongerThanAllowed() {
+    void reconnectsBackOffUpToALimit() {
         Member n2 = wired.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", 1)));
         for (int i = 0; i < 600; i++) {
@@ -102,7 +102,7 @@ class DialTest {
     }
 
     @Test
-    void hungResolverBlocksNobody() {
+    void aHungResolverDoesNotBlockOtherPeers() {
         CountDownLatch hung = new CountDownLatch(1);
         AtomicInteger asked = new AtomicInteger();
         Resolver resolver = host -> {
@@ -157,7 +157,7 @@ class DialTest {
     }
 
     @Test
-    void addressOfAnotherNodeIsTriedAgainUntilTheMistakeIsMended() {
+    void anAddressWithTheWrongNodeIsRetriedUntilTheRightOneAnswers() {
         Member n2 = wired.start("n2");
         Member n3 = wired.start("n3");
         int port = n3.transport.port();
@@ -181,7 +181,7 @@ class DialTest {
     }
 
     @Test
-    void unnamedAddressesTellWhoAnswers() {
+    void peersWithoutAnIdAreIdentifiedByProbing() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         List<PeerAddress> bare = List.of(
@@ -202,7 +202,7 @@ class DialTest {
 
     /** A node that joins asks until it is known there; the second question was never put if nothing came in between. */
     @Test
-    void whoeverHasAnsweredIsAskedAgainIfItIsStillListed() {
+    void anIdentifiedAddressIsProbedAgainIfItIsStillListed() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
@@ -223,7 +223,7 @@ class DialTest {
     }
 
     @Test
-    void nodeWithoutAClusterMayAskWhoAnswersButNotJoin() {
+    void aNodeWithoutAClusterMayProbeButNotConnect() {
         Member n1 = wired.start("n1");
         Member fresh = wired.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", ClusterId.UNKNOWN, "test", 1, 0)),

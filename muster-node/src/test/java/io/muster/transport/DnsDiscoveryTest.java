@@ -26,7 +26,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    void oneNameLeadsToAllMembersAndToOneself() {
+    void oneDnsNameFindsAllMembersIncludingTheLocalOne() {
         Loopback.assume(2, 3);
         Member n1 = wired.start("n1");
         int port = n1.transport.port();

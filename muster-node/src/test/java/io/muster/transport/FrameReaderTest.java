@@ -54,7 +54,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void framesOfAllSizesComeOutHoweverTheyArrive() {
+    void framesOfAllSizesAreReassembledFromAnyFragments() {
         SplittableRandom random = new SplittableRandom(11);
         FrameReader reader = new FrameReader(new MemoryBudget(4 << 20));
         reader.establish();

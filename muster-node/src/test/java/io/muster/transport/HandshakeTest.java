@@ -62,7 +62,7 @@ class HandshakeTest {
     }
 
     @Test
-    void agreeingHelloIsAnswered() {
+    void aCompatibleHelloIsAccepted() {
         try (Stranger stranger = Stranger.join(n1, hello())) {
             wired.until(() -> stranger.heard(FrameKind.HELLO_OK), "answered");
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
@@ -145,7 +145,7 @@ class HandshakeTest {
     }
 
     @Test
-    void twoProcessesOfOneIdDoNotTakeTurnsForEver() {
+    void twoProcessesWithOneIdDoNotKeepReplacingEachOther() {
         try (Stranger first = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 11))) {
             wired.until(() -> first.heard(FrameKind.HELLO_OK), "the first one is in");
             Stranger second = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 22));

@@ -102,7 +102,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void byteByByteDoesNotMoveTheDeadline() {
+    void aSlowHandshakeDoesNotExtendItsDeadline() {
         Stranger slow = Stranger.connect(n1);
         byte[] magic = ByteBuffer.allocate(8).putLong(WireVersion.MAGIC).array();
         for (int i = 0; i < 7; i++) {
@@ -144,7 +144,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void largeFrameThatNeverEndsIsGivenUp() {
+    void aLargeFrameThatNeverCompletesTimesOut() {
         Stranger n2 = joined(Hello.CONTROL);
         byte[] content = new byte[900_000];
         Message large = new Message.Append(
@@ -180,7 +180,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void nothingIsHeardAfterAGoodbye() {
+    void framesAfterAGoodbyeAreIgnored() {
         Stranger n2 = joined(Hello.CONTROL);
         ByteBuffer goodbye = ByteBuffer.allocate(LinkFrames.GOODBYE_BYTES_MAX);
         LinkFrames.putGoodbye(new LinkFrames.Goodbye(DisconnectReason.STOPPING.code(), "stops"), goodbye);
@@ -263,7 +263,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void halfAFrameAndThenTheEndIsNoMessage() {
+    void aPartialFrameBeforeTheCloseIsNotDelivered() {
         Stranger n2 = joined(Hello.CONTROL);
         ByteBuffer frame = ByteBuffer.allocate(100);
         FrameCodec.encode(new Message.ReadIndex(1, N2, n1.key(), 1, 1), frame);

@@ -65,7 +65,7 @@ class NioTransportTest {
     }
 
     @Test
-    void keepsTheOrderOfALaneAndSharesItsWrites() {
+    void aLaneKeepsTheMessageOrderAndBatchesItsWrites() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         wired.connectAll();
@@ -108,7 +108,7 @@ class NioTransportTest {
     }
 
     @Test
-    void dropsWhatHasNoConnection() {
+    void dropsMessagesToUnconnectedPeers() {
         Member n1 = wired.start("n1");
         assertFalse(n1.transport.send(new Message.ReadIndex(1, n1.key(), NodeKey.of("n2"), 1, 1)));
         assertFalse(n1.transport.send(NodeKey.of("n2"), new Call.Propose(1, 1, 1, 1, Payload.EMPTY)));
@@ -117,7 +117,7 @@ class NioTransportTest {
     }
 
     @Test
-    void dropsWhatThePeerDoesNotTake() {
+    void dropsFramesAboveTheLimitOfThePeer() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2", b -> new LinkBounds(1 << 20, 1 << 10, 1 << 20, 10, 10, 10));
         wired.connectAll();
@@ -142,7 +142,7 @@ class NioTransportTest {
     }
 
     @Test
-    void silentPeerIsIdle() {
+    void aSilentPeerIsDisconnectedAsIdle() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
@@ -160,7 +160,7 @@ class NioTransportTest {
 
     /** A silent group has nothing else to go by: a node that stalled again and again stayed ready without anybody. */
     @Test
-    void ownPausesExcuseASilentPeerOnce() {
+    void aLocalPauseResetsTheSilenceOfAPeerOnlyOnce() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
@@ -178,7 +178,7 @@ class NioTransportTest {
     }
 
     @Test
-    void ownPauseIsNotTheFaultOfPeers() {
+    void aLocalPauseDoesNotDisconnectPeers() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         wired.connectAll();
@@ -222,7 +222,7 @@ class NioTransportTest {
     }
 
     @Test
-    void endAndResetOfAPeerAreToldAtOnce() {
+    void aCloseOrResetByThePeerIsReportedAtOnce() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         Stranger first = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
@@ -299,7 +299,7 @@ class NioTransportTest {
     }
 
     @Test
-    void sameLifeReplacesOnlyTheSameLane() {
+    void theSameIncarnationReplacesOnlyTheSameLane() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger old = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
@@ -337,7 +337,7 @@ class NioTransportTest {
     }
 
     @Test
-    void portInUseIsSaidAtOnceAndNamesTheKey() {
+    void aPortInUseFailsAtOnceAndNamesTheKey() {
         Member n1 = wired.start("n1");
         int port = n1.transport.port();
         TransportConfig same = TransportConfig.of("127.0.0.1", port, Wired.node("n2"));

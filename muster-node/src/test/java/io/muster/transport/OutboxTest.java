@@ -36,7 +36,7 @@ class OutboxTest {
     }
 
     @Test
-    void everyByteLeavesOnceAndInOrder() throws IOException {
+    void everyByteIsSentOnceAndInOrder() throws IOException {
         SplittableRandom random = new SplittableRandom(9);
         Outbox outbox = new Outbox();
         Trickle socket = new Trickle();

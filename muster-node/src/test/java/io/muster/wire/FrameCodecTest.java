@@ -23,7 +23,7 @@ import org.msgpack.value.Value;
 
 class FrameCodecTest {
     @Test
-    void everyMessageComesBackEqual() {
+    void everyMessageRoundTrips() {
         Samples.messages().forEach((name, message) -> {
             ByteBuffer buffer =
                     ByteBuffer.allocateDirect(FrameCodec.sizeOf(message) + 10).position(5);
@@ -36,7 +36,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void everyCallComesBackEqual() {
+    void everyCallRoundTrips() {
         Samples.calls().forEach((name, call) -> {
             ByteBuffer buffer =
                     ByteBuffer.allocateDirect(FrameCodec.sizeOf(call) + 10).position(5);
@@ -71,7 +71,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void appendHasTheLayoutOfTheDrawing() {
+    void appendHasTheDocumentedLayout() {
         byte[] frame = Samples.frame("append");
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         assertEquals(72, FrameKind.APPEND.headerBytes());
@@ -111,7 +111,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void flippedBitNeverChangesWhatIsRead() {
+    void everyFlippedBitIsRejected() {
         Samples.frames().forEach((name, frame) -> {
             for (int bit = 0; bit < frame.length * 8; bit++) {
                 byte[] flipped = frame.clone();
@@ -194,7 +194,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aPieceOutsideOfItsSnapshotIsRefused() {
+    void aChunkOutsideItsSnapshotIsRejected() {
         byte[] good = Samples.frame("snapshot-piece");
         long total = ByteBuffer.wrap(good).getLong(33);
         assertEquals(1_048_580, total);
@@ -211,7 +211,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aPieceHasAMebibyteAtMost() {
+    void aChunkIsLimitedToOneMebibyte() {
         Payload largest = Payload.wrap(new byte[Call.SnapshotPiece.BYTES_MAX]);
         byte[] frame = Samples.encode(new Call.SnapshotPiece(1, 7, true, 1 << 30, 5, 9, largest));
         assertEquals(largest, ((Call.SnapshotPiece) Samples.decode(frame)).payload());
@@ -224,7 +224,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aQuestionForTooMuchOrNothingIsRefused() {
+    void aChunkRequestWithAnInvalidSizeIsRejected() {
         for (int bytes : new int[] {0, -1, Call.SnapshotPiece.BYTES_MAX + 1}) {
             byte[] frame = Samples.frame("snapshot-ask");
             ByteBuffer.wrap(frame).putInt(58, bytes);
@@ -234,7 +234,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void framesOfTheLinkBelongToNoGroup() {
+    void aPingWithAGroupIdIsRejected() {
         byte[] ping = Samples.frame("ping");
         ping[11] = 1; // the last byte of the group
         Samples.mend(ping);

@@ -40,7 +40,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void changedFramesWithMendedChecksumsNeverThrowAnythingElse() {
+    void mutatedFramesWithValidChecksumsThrowOnlyFrameException() {
         SplittableRandom random = new SplittableRandom(7);
         List<byte[]> frames = new ArrayList<>(Samples.frames().values());
         int refused = 0;
@@ -60,7 +60,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void helloWithBombsIsRefused() throws IOException {
+    void aHelloWithHugeLengthsOrDeepNestingIsRejected() throws IOException {
         assertBadHello(new byte[] {(byte) 0xDF, 0x7F, -1, -1, -1});
         assertBadHello(new byte[] {(byte) 0xDF, -1, -1, -1, -1});
         assertBadHello(new byte[] {(byte) 0x81, (byte) 0xDB, 0x7F, -1, -1, -1});
@@ -100,7 +100,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void whateverANodeHasToSayFits() {
+    void theLargestHelloFitsItsFrame() {
         String name = "n".repeat(Hello.NAME_MAX);
         Greeting greeting = Greeting.of(name).clusterName(name).expects(name).incarnation(Long.MIN_VALUE);
         HandshakeInfo passport = new HandshakeInfo(
