@@ -92,11 +92,7 @@ public final class ConfigFuzz {
         }
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return configurations that are right, each key by itself with odd values, and all kinds of mistakes
-     */
+    /** Returns the seed inputs: valid configurations, odd values for each key, and typical mistakes. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         put(seeds, "three", "muster.node.id=n1\nmuster.peers=n1=h1:9993,n2=h2:9993,n3=[::1]:9993\nmuster.data.dir=d");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A map as any other, of which any moment can be kept. */
+/** Tests the map operations and the frozen views. */
 class LargeMapTest {
     private static LargeMap<String, Integer> of(int entries) {
         LargeMap<String, Integer> map = new LargeMap<>();

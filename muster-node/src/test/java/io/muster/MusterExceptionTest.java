@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Walks all our exceptions, and the page about them, both ways. */
+/** Compares all exceptions and error codes with the error page, in both directions. */
 class MusterExceptionTest {
     private static final Path PAGE = Path.of("../src/site/markdown/errors.md");
     private static final Pattern CODE = Pattern.compile("(MUSTER-\\d{4})");
@@ -134,7 +134,7 @@ class MusterExceptionTest {
         }
         Set<String> shown = new TreeSet<>(sections().keySet());
         collect(Pattern.compile("(?m)^\\| (MUSTER-\\d{4}) \\|"), Files.readString(PAGE), shown);
-        // What the binding finds wrong with beans has its own page, and its own test.
+        // The codes of bean validation have their own page and test.
         codes.removeIf(MusterExceptionTest::aboutBeans);
         shown.removeIf(MusterExceptionTest::aboutBeans);
         assertEquals(String.join("\n", codes), String.join("\n", shown));

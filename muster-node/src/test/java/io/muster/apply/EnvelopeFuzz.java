@@ -22,19 +22,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries as another node may send them: each is refused by a {@link MalformedEnvelopeException} before it is proposed,
- * or two replicas apply it without a failure and agree on what it came to; and what a command's envelope says makes
- * the same envelope again.
+ * Fuzzes the entries that a peer may send. Each is rejected with a {@link MalformedEnvelopeException} before it is
+ * proposed, or two replicas apply it with the same result. A decoded command must encode to the same envelope.
  */
 public final class EnvelopeFuzz {
-    /** Small, so that forgetting happens. */
+    /** The limits are small, so that evictions happen. */
     private static final ApplyLimits LIMITS = new ApplyLimits(3, 4, 300, 600, 500);
 
     private static final List<EntryKind> KINDS = List.of(EntryKind.values());
 
     private EnvelopeFuzz() {}
 
-    /** Answers with what it got, and with where. */
+    /** Returns the command and its log position. */
     private static final class Echo implements CommandHandler {
         private long sum;
 
@@ -110,11 +109,7 @@ public final class EnvelopeFuzz {
         assertTrue(state.keptBytes() >= 0 && state.keptBytes() <= most, () -> state.keptBytes() + " bytes kept");
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return single entries, and some lives of sessions
-     */
+    /** Returns the seed inputs: single entries and whole session histories. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         byte[] open = entry(EntryKind.SESSION, Envelope.open(7, 60_000, 0), 1000);

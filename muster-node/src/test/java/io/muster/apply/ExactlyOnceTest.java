@@ -22,9 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever a network and a few leaders do to the order and number of entries, each command takes effect at most once,
- * and what was answered stays true. Histories are drawn: late and early repetitions of commands and OPENs, clocks that
- * jump both ways, keys that several sessions share, and bounds so small that everything is forgotten now and then.
+ * Checks that each command takes effect at most once and keeps its result. The random histories repeat and reorder
+ * commands and OPENs, move clocks both ways, share keys between sessions, and cause frequent evictions.
  */
 @Tag("O9")
 class ExactlyOnceTest {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A log that tests write by hand, and a replica that follows it; the handler only notes what reached it. */
+/** A log that a test writes, with a replica whose handler records each command. */
 final class Journal implements CommandHandler {
     static final long MINUTE = 60_000;
 

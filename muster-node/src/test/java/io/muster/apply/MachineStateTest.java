@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The three ways of a user's state machine: its fields, its own save and load, or neither. */
+/** Tests state machines with automatic snapshots, with their own save and load, and with neither. */
 class MachineStateTest {
     record Line(String sku, int count) {}
 
@@ -197,7 +197,7 @@ class MachineStateTest {
         }
     }
 
-    /** A load that does not fit. */
+    /** Returns a state machine with the given load method. */
     private static Half with(Consumer<SnapshotIn> load) {
         return new Half() {
             @Override
@@ -254,7 +254,7 @@ class MachineStateTest {
         assertThrows(UnsupportedOperationException.class, () -> saved(machine));
     }
 
-    /** Lines that are made while they are written, and added up while they are read: nobody ever holds them. */
+    /** Generates its lines while saving and sums them while loading, so they are never all in memory. */
     static final class Huge implements StateMachine<Line, Integer> {
         private int count;
         private long sum;

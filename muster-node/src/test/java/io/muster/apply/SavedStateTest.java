@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state that was written and read back goes on exactly like the one that was never away. */
+/** Checks that a restored state behaves exactly like the original. */
 class SavedStateTest {
     private static final ApplyLimits SMALL = new ApplyLimits(6, 12, 3000, 9000, 3000);
 
@@ -46,7 +46,7 @@ class SavedStateTest {
         return ReplicatedState.load("g", handler, SMALL, new ByteArrayInputStream(bytes));
     }
 
-    /** Entries as a bad network and some leaders make them: repeated, late, with clocks that jump and shared keys. */
+    /** Generates repeated and delayed entries, with clock jumps and shared keys. */
     private static final class History {
         private final SplittableRandom random;
         private final long[] sequences = new long[40];
@@ -192,7 +192,7 @@ class SavedStateTest {
                 refused(Arrays.copyOf(bytes, bytes.length + 1)));
     }
 
-    /** Puts bytes at a distance behind a name. */
+    /** Overwrites bytes at an offset from the end of a name. */
     private static byte[] replaced(byte[] bytes, String name, int distance, int... values) {
         byte[] changed = bytes.clone();
         int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(name) + name.length() + Math.min(distance, 0);

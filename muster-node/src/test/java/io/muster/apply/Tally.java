@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handler that counts how often it got each command, so that one too many or too few shows in every later answer. It
- * can be saved, and be frozen as well if it is told so.
+ * A handler that counts each command, so that a lost or doubled one changes all later results. It supports snapshots,
+ * and optionally freezing.
  */
 final class Tally implements CommandHandler {
     private final boolean freezes;

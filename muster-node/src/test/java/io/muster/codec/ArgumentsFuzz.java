@@ -118,7 +118,7 @@ public final class ArgumentsFuzz {
         throw new AssertionError("an exception of a known type comes back as one");
     }
 
-    /** What was decoded must be a value: a refusal of its own encoding is no answer to hostile bytes. */
+    /** A decoded value must round-trip, so a rejection here is a failure of the test. */
     private static @Nullable Object[] again(ArgumentsCodec method, @Nullable Object[] arguments) {
         try {
             return method.decode(method.encode(arguments));
@@ -127,11 +127,7 @@ public final class ArgumentsFuzz {
         }
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return some arguments of each method, and some exceptions
-     */
+    /** Returns the seed inputs: arguments of each method, and exceptions. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         RandomValues values = new RandomValues(new SplittableRandom(3));

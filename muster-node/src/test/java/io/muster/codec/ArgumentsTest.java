@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A repetition under an idempotency key is known by its bytes, whichever JVM has made them. */
+/** Checks that equal arguments give equal bytes, which idempotency keys rely on. */
 class ArgumentsTest {
     private record Order(String item, Set<Integer> places) {}
 
@@ -43,7 +43,7 @@ class ArgumentsTest {
         return new Codecs(List.of()).arguments(types(), new String[] {"plain", "nested", "listed"}, "Test.call");
     }
 
-    /** Equal sets that are gone through in another order, as those of {@code Set.of} are in each JVM. */
+    /** Returns a set whose iteration order depends on the capacity, as that of {@code Set.of} depends on the JVM. */
     private static Set<Integer> set(int capacity) {
         Set<Integer> set = new HashSet<>(capacity);
         set.addAll(List.of(1, 2, 17, 300, -5));
@@ -76,7 +76,7 @@ class ArgumentsTest {
         assertEquals(List.of(3, 1, 2), found[2]);
     }
 
-    /** The digest of a state has what writes have returned in it. */
+    /** The state digest includes the results of writes. */
     @Test
     void equalResultsAreEqualBytesToo() {
         TypeCodec<Object> results = new Codecs(List.of()).of(types()[0], "Test.held: result");

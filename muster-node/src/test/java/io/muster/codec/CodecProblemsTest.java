@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What cannot have a codec is refused at deployment, all at once, with the path to it and advice. */
+/** Checks that all unsupported types are reported at deployment, with their paths and advice. */
 class CodecProblemsTest {
     private final Codecs codecs = new Codecs(List.of());
 

@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Collections that a write has made come back as what they were: the next write may rely on it. */
+/** Checks that a restore keeps the class and order of collections that writes created. */
 class CollectionFormsTest {
     record Book(Map<Long, String> bids, Map<Long, String> asks) {}
 
@@ -170,7 +170,7 @@ class CollectionFormsTest {
         assertThrows(MalformedValueException.class, () -> codec.decode(form.toByteArray()));
     }
 
-    /** After a restore this member alone would forget nothing any more. */
+    /** A restored replica would stop evicting entries, and diverge. */
     @Test
     void aBoundedMapSubclassCreatedByAWriteIsRejected() {
         State state = new State();

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a digest sees and what it does not. */
+/** Checks which differences change a digest. */
 class DigestTest {
 
     @Test

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Bytes of one version read by another. Both versions stand side by side as two types. */
+/** Decodes the bytes of one version of a type with another version. */
 @SuppressWarnings("ArrayRecordComponent") // users may write them
 class EvolutionTest {
     private final Codecs codecs = new Codecs(List.of());

@@ -20,9 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is thrown on one node arrives on another as itself, if its type is in the registry, and as a name if not. */
+/** Checks that registered exceptions keep their type, and that others keep their name and message. */
 @SuppressWarnings({"serial", "ReturnValueIgnored"
-}) // thrown is what counts; fields of exceptions need no serialization here
+}) // the tests only provoke exceptions, and never serialize them
 class FailureCodecTest {
     private static FailureCodec codec(Class<?>... declared) {
         return new Codecs(List.of()).failures(List.of(declared), "Stock.reserve");
@@ -287,9 +287,7 @@ class FailureCodecTest {
         return levels == 0 ? new IllegalStateException("x", new IOException("cause")) : deeper(levels - 1);
     }
 
-    /**
-     * The JVM drops its own texts once a method is compiled, so a replica could differ from another by warmth alone.
-     */
+    /** Compiled code may omit these messages, so replicas could differ because of the JIT compiler. */
     @Test
     void jvmGeneratedMessagesAreOmitted() {
         FailureCodec codec = codec();

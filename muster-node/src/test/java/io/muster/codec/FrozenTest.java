@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A state that was taken hold of, and changed before it was written. */
+/** Tests states that change between their capture and their encoding. */
 class FrozenTest {
     private static final int MANY = 5 * Frozen.ELEMENTS_MIN;
 
@@ -94,7 +94,7 @@ class FrozenTest {
         assertInstanceOf(LargeMap.class, copy.inner.get("large"), "what a command has put there");
     }
 
-    /** Lists may change, so they cannot wait. */
+    /** Lists are mutable, so their encoding cannot be deferred. */
     static final class Changing {
         private final Map<Integer, List<String>> lists = new HashMap<>();
     }

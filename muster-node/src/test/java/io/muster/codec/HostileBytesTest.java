@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Bytes that lie: the answer is always {@link MalformedValueException}, never an error and never a large allocation.
- */
+/** Checks that invalid bytes cause a {@link MalformedValueException}, and no error or large allocation. */
 @SuppressWarnings("ArrayRecordComponent") // users may write them
 class HostileBytesTest {
 

@@ -45,7 +45,7 @@ class LiveStateTest {
         }
     }
 
-    /** What a field of the bean holds: made by its constructor, with collections of its own. */
+    /** A nested object whose constructor creates collections. */
     static final class Day {
         private final Map<String, Integer> counts = new TreeMap<>(Comparator.reverseOrder());
         private List<String> notes = List.of();
@@ -252,13 +252,13 @@ class LiveStateTest {
         int balance;
     }
 
-    /** What {@link Account} may become: another name, and a parent that takes a field. */
+    /** A later version of {@link Account}, which is renamed and has moved a field to a superclass. */
     static final class Deposit extends Base {
         String owner = "";
         int limit = 7;
     }
 
-    /** A bean that takes the place of another one says so with the name of the bean, which its fields do not know. */
+    /** A replacement bean declares the old bean name, but the ids of its fields contain the new class name. */
     @Test
     void aRenamedClassKeepsWhatItsFieldsHeld() {
         Account account = new Account();
@@ -273,7 +273,7 @@ class LiveStateTest {
         assertEquals(List.of(5, "ann", 7), List.of(deposit.balance, deposit.owner, deposit.limit));
     }
 
-    /** The parent has gone, and its field with it: that of the class itself is another one. */
+    /** A removed superclass had a field with the same name. */
     @Test
     void aRemovedFieldDoesNotOverwriteAFieldOfTheSameName() {
         for (String gone : List.of("Aaa.balance", "Zzz.balance")) {
@@ -303,7 +303,7 @@ class LiveStateTest {
         final List<Integer> entries = new ArrayList<>();
     }
 
-    /** Two classes have a field of this name, and only one of them another name than before. */
+    /** The class and its superclass have a field of the same name, and only the class was renamed. */
     @Test
     void fieldsOfARenamedClassAreDistinguishedFromInheritedOnes() {
         Payments payments = new Payments();

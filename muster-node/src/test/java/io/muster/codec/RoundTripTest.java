@@ -77,7 +77,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Every row of the table comes back equal, of the promised class, with an equal digest. */
+/** Checks that each supported type round-trips with an equal value, class and digest. */
 class RoundTripTest {
 
     private static <T> void same(Class<T> type, List<T> values) {

@@ -155,7 +155,7 @@ final class Samples {
         }
     }
 
-    /** A map that remembers an order of its own: the same content as {@code keys} in any order. */
+    /** Returns a hash map with the keys inserted in the given order. */
     static Map<String, Integer> hashed(List<String> keys) {
         Map<String, Integer> map = new HashMap<>(2);
         keys.forEach(key -> map.put(key, key.length()));

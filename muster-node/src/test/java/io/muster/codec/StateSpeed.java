@@ -11,9 +11,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Measures how long writes wait for the state of a bean, and how long it takes to be written and read back: {@code
- * StateSpeed ENTRIES}. Not a test, since nothing about it may be asserted. It counts the time of the processor, so that
- * others may use the machine.
+ * Measures the CPU time to capture, write and read the state of a bean: {@code StateSpeed ENTRIES}. It is a program,
+ * because tests do not assert on time.
  */
 final class StateSpeed {
     private static final int ROUNDS = 9;
@@ -46,7 +45,7 @@ final class StateSpeed {
         Records records = new Records();
         LiveState[] states = {state(hashed), state(sorted), state(large), state(records)};
         for (int i = 0; i < entries; i++) {
-            // spread, so that neighbours in the map are none in memory
+            // Scatter the keys, so that neighbors in the map are not adjacent in memory.
             long key = (i * 0x9E3779B97F4A7C15L) >>> 20;
             hashed.map.put("sku-" + key, i);
             sorted.map.put("sku-" + key, i);

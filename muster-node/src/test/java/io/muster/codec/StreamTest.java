@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Values that go through a stream instead of one array. */
 class StreamTest {
-    /** Gives as few bytes at a time as it likes. */
+    /** Returns a random number of bytes from each read. */
     private static final class Trickle extends InputStream {
         private final ByteArrayInputStream bytes;
         private final SplittableRandom random;

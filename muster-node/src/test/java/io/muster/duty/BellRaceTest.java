@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An owner that goes to sleep while somebody rings: either it sees the work, or it is woken. */
+/** Races a consumer that goes to sleep against producers. The consumer must see the work or be woken. */
 @Tag("deep")
 class BellRaceTest {
     private static final class Letter extends Mailbox.Item {}
@@ -26,7 +26,7 @@ class BellRaceTest {
             sleeps = mailbox.isEmpty();
         }
 
-        /** Looks for work first, and says afterwards that it sleeps. */
+        /** The faulty order: checks for work before it announces that it sleeps. */
         void restTooSoon() {
             boolean empty = mailbox.isEmpty();
             Race.dawdle();
@@ -57,8 +57,8 @@ class BellRaceTest {
     }
 
     /**
-     * As a bell whose word that the owner sleeps may wait in the processor while its look goes ahead. Only threads that
-     * really run at the same time can show it, so there are many chances in a row.
+     * A faulty signal without a fence between the announcement of sleep and the check for work. Only truly parallel
+     * threads expose it, so each round makes many attempts.
      */
     private static final class Unfenced {
         private static final int CHANCES = 64;

@@ -22,7 +22,7 @@ class DutyRunnerTest {
         }
     }
 
-    /** Runs what lies in its mailbox. */
+    /** Runs the tasks in its mailbox. */
     private static final class Clerk implements Duty {
         final WakeSignal bell = new WakeSignal();
         final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, bell);
@@ -78,7 +78,7 @@ class DutyRunnerTest {
         assertEquals(0, clerk.closed.getCount());
     }
 
-    /** A lock that it waits for inside the turn would use up the wake-up. */
+    /** Waiting for a lock inside the iteration would consume the wake-up. */
     @Test
     void aRunnerStoppedDuringAnIterationDoesNotSleep() {
         clerk.mailbox.offer(new Note(runner::stop));

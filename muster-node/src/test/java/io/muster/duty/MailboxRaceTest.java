@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two senders and the owner at a mailbox, at the same moment. */
+/** Races two producers and the consumer of a mailbox. */
 @Tag("deep")
 class MailboxRaceTest {
     private static final int ROUNDS = 40_000;
@@ -29,7 +29,7 @@ class MailboxRaceTest {
         }
     }
 
-    /** What a mailbox promises, so that wrong ones can be asked as well. */
+    /** The contract of a mailbox, which the faulty variants also implement. */
     private interface Box {
         boolean offer(Letter letter);
 

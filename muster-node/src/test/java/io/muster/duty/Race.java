@@ -14,14 +14,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets threads meet over fresh states, some hundred thousand times, and judges each state when all are done with it.
- * The threads go through many states side by side, since the steps that must collide take nanoseconds and the start
- * of a thread takes microseconds.
+ * A harness that races threads on many fresh states and then checks each state. The threads pass through the states in
+ * step, because a race lasts nanoseconds and starting a thread takes microseconds.
  *
- * <p>A race that finds nothing proves little by itself, so each test also gives a variant with one step left out, and
- * {@link #isLost} demands that the same verdict notices.
+ * <p>A race that finds nothing proves little. Each test therefore also has a faulty variant, and {@link #isLost}
+ * asserts that the same check detects it.
  *
- * @param <S> what they meet over
+ * @param <S> the shared state
  */
 public final class Race<S> {
     private static final int STRIDE = 256;
@@ -42,34 +41,18 @@ public final class Race<S> {
         this.fresh = fresh;
     }
 
-    /**
-     * A race over states.
-     *
-     * @param fresh makes one
-     * @param <S> their type
-     * @return a race without anybody in it
-     */
+    /** Creates a race without threads over the states that {@code fresh} creates. */
     public static <S> Race<S> over(Supplier<S> fresh) {
         return new Race<>(fresh);
     }
 
-    /**
-     * Adds a thread.
-     *
-     * @param actor what it does to each state, once
-     * @return this
-     */
+    /** Adds a thread that acts once on each state. */
     public Race<S> with(Consumer<S> actor) {
         actors.add(actor);
         return this;
     }
 
-    /**
-     * Demands that every state is as it must be.
-     *
-     * @param rounds how many states
-     * @param verdict throws if one is not
-     */
+    /** Asserts that {@code verdict} accepts the state of every round. */
     public void holds(int rounds, Consumer<S> verdict) {
         run(() -> {
             for (int done = 0; done < rounds; done += STRIDE) {
@@ -79,11 +62,7 @@ public final class Race<S> {
         });
     }
 
-    /**
-     * Demands that some state is not as it must be.
-     *
-     * @param verdict throws if one is not
-     */
+    /** Asserts that {@code verdict} throws for some state. */
     public void isLost(Consumer<S> verdict) {
         run(() -> {
             long deadline = deadline();
@@ -100,8 +79,8 @@ public final class Race<S> {
     }
 
     /**
-     * Rests for a moment, now and then: between the two steps of something that is wrong on purpose, as if the thread
-     * had lost its core there. With few cores and many threads it would take long until that happens by itself.
+     * Sometimes parks the thread, as if it were preempted. Faulty variants call this between their steps, because a
+     * real preemption there is rare.
      */
     public static void dawdle() {
         if (ThreadLocalRandom.current().nextInt(16) == 0) {
@@ -173,8 +152,7 @@ public final class Race<S> {
     }
 
     private void meet(int lane, int base, SplittableRandom random) {
-        // A thread that spins for the others will still be there when they get a core, and then they go through the
-        // states side by side. Not for ever: there may be one core only.
+        // Spinning keeps the threads in step. It is bounded, because there may be only one core.
         int patience = PATIENCE_SPINS;
         for (int i = 0; i < STRIDE; i++) {
             progress.set(lane * SPACE, base + i);

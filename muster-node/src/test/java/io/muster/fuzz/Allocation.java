@@ -4,13 +4,13 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The promise that a length in hostile bytes costs nothing by itself: what reading allocates is bounded by what there
- * is to read. Heap only; who takes direct memory counts that where it asks for it.
+ * Checks that a decoder allocates in proportion to its input, whatever lengths the input announces. It measures only
+ * the heap.
  */
 public final class Allocation {
     /** Far more than any decoder needs per byte, and far less than the gigabytes that four bytes can announce. */
     private static final int PER_BYTE = 256;
-    /** What loading classes and the texts of exceptions cost, with much to spare. */
+    /** A generous allowance for class loading and exception messages. */
     private static final long CONSTANT = 8 << 20;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -20,8 +20,8 @@ public final class Allocation {
     /**
      * Runs something on this thread and fails if it allocates out of proportion.
      *
-     * @param inputBytes how much there is to read
-     * @param reading what reads it; once more if it seems to take too much, since the first time may load classes
+     * @param inputBytes the size of the input
+     * @param reading the decoder; it is repeated if it exceeds the bound, since the first run may load classes
      */
     public static void bounded(long inputBytes, Runnable reading) {
         long most = CONSTANT + PER_BYTE * inputBytes;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every input that ever mattered, once more; {@link FuzzRun} looks for new ones. */
+/** Replays the stored inputs of all fuzz targets; {@link FuzzRun} searches for new ones. */
 class CorpusTest {
     @ParameterizedTest
     @EnumSource

@@ -16,10 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Attacks each target under Jazzer for some minutes, in a JVM of its own. Not part of a build, by its name: only the
- * profile {@code fuzz} brings Jazzer and runs it. It starts from the seeds and from the corpus; what reaches new code
- * is left in {@code target/fuzz/<target>/found}, the least of it that reaches the same in {@code minimal}, and what
- * breaks something beside them.
+ * Runs each target under Jazzer in its own JVM, starting from the seeds and the corpus. Only the profile {@code fuzz}
+ * runs this class. Inputs with new coverage go to {@code target/fuzz/<target>/found}, the minimized set to {@code
+ * minimal}, and failing inputs beside them.
  */
 class FuzzRun {
     private static final String CLASS_PATH =

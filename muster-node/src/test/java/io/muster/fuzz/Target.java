@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What is attacked, and from where each attack starts. */
+/** The fuzz targets and their seed inputs. */
 @SuppressWarnings("ImmutableEnumChecker") // the functions are references to static methods
 public enum Target {
     /** One frame. */
@@ -45,34 +45,22 @@ public enum Target {
         this.seeds = seeds;
     }
 
-    /**
-     * The class that Jazzer calls.
-     *
-     * @return it has {@code fuzzerTestOneInput}
-     */
+    /** Returns the class whose {@code fuzzerTestOneInput} Jazzer calls. */
     Class<?> type() {
         return type;
     }
 
-    /**
-     * Attacks with one input.
-     *
-     * @param input any bytes
-     */
+    /** Runs the target with one input. */
     void attack(byte[] input) {
         attack.accept(input);
     }
 
-    /**
-     * Valid inputs, made anew by the code as it is.
-     *
-     * @return by name
-     */
+    /** Returns valid inputs by name, which the current code generates. */
     Map<String, byte[]> seeds() {
         return seeds.get();
     }
 
-    /** Where the inputs lie that a fuzzer has found. */
+    /** Returns the directory of all corpora. */
     static Path root() {
         return Path.of("src", "test", "resources", "fuzz");
     }
@@ -82,11 +70,7 @@ public enum Target {
         return root().resolve(type.getSimpleName());
     }
 
-    /**
-     * Reads what a fuzzer has found.
-     *
-     * @return by file name
-     */
+    /** Returns the stored inputs by file name. */
     Map<String, byte[]> corpus() {
         Map<String, byte[]> corpus = new TreeMap<>();
         try (Stream<Path> files = Files.list(directory())) {

@@ -1,6 +1,6 @@
 /**
- * What all fuzz targets share: their corpora, the replay of these in every build, the meter of allocations, and the
- * long run under Jazzer. A target itself stands beside the tests of what it attacks.
+ * The shared parts of the fuzz targets: corpus replay, allocation checks and the run under Jazzer. Each target is in
+ * the package that it tests.
  */
 @NullMarked
 package io.muster.fuzz;

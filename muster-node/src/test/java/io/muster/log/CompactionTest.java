@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** A log that loses its beginning. */
+/** Tests log compaction and the recycling of segments. */
 final class CompactionTest {
     private final CrashDevice device = new CrashDevice();
     private final LogModel model = new LogModel();
@@ -141,7 +141,7 @@ final class CompactionTest {
         reopened();
     }
 
-    /** What was cut off or replaced stands in older segments still, with its old terms, and some of it is gone. */
+    /** Truncated entries remain in older segments with their old terms, and some of those segments are removed. */
     @Test
     void entriesThatWereReplacedBeforeTheCheckpointDoNotComeBack() {
         SegmentedLog log = longLog();
@@ -154,7 +154,7 @@ final class CompactionTest {
         log.prepare();
         assertTrue(log.stats().segmentsGone() > 0);
         log = reopened();
-        // a snapshot from afar: nothing of this log continues it, whatever its entries behind that index were
+        // A snapshot from the leader that conflicts with this log discards all later entries.
         write(log, compact(1, 200, 4), append(2, 5, 6, 6));
         write(log, append(1, 201, 260, 4));
         log.force();
@@ -185,7 +185,7 @@ final class CompactionTest {
         }
     }
 
-    /** Every operation of removing and using again, and after each any part of what was not forced. */
+    /** Crashes at each step of removal and reuse, and loses a random part of the unsynced data. */
     @Test
     void aCrashAtAnyStepOfRecyclingLosesNothing() {
         SegmentedLog before = longLog();

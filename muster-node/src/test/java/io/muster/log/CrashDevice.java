@@ -14,14 +14,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in memory that behave at a crash as badly as a disk may: every 512 B sector that was not forced is kept or
- * lost by itself, and so is every create, rename and delete whose directory was not forced. Operations can be made
- * to fail.
+ * An in-memory device that simulates power loss. A crash keeps or loses each unsynced 512-byte sector independently,
+ * and likewise each create, rename and delete in an unsynced directory. Operations can also be made to fail.
  */
 public final class CrashDevice implements LogDevice {
     private static final int SECTOR = 512;
 
-    /** What an operation is, for faults. */
+    /** The kinds of operations that can fail. */
     public enum Op {
         CREATE,
         WRITE,
@@ -31,7 +30,7 @@ public final class CrashDevice implements LogDevice {
         FORCE_DIRECTORY
     }
 
-    /** Thrown when the machine stops; nobody may catch it but the test. */
+    /** Thrown at a simulated crash; only the test may catch it. */
     public static final class Crash extends Error {
         private static final long serialVersionUID = 1L;
     }
@@ -42,7 +41,7 @@ public final class CrashDevice implements LogDevice {
         void before(Op op, String name);
     }
 
-    /** A name that changed since its directory was forced: what it stood for before and what it stands for now. */
+    /** A directory change that has not been synced. */
     private record Change(
             @Nullable String removed, @Nullable String added, Content content) {}
 
@@ -50,7 +49,7 @@ public final class CrashDevice implements LogDevice {
         byte[] bytes;
         byte[] durable;
         final BitSet dirty = new BitSet();
-        /** Made empty. */
+        /** Whether the file was created empty, and grows with its writes. */
         final boolean grows;
 
         Content(byte[] bytes, byte[] durable, boolean grows) {
@@ -66,7 +65,7 @@ public final class CrashDevice implements LogDevice {
                 }
             }
             if (durable.length < bytes.length && random.nextInt(8) < keepOf8) {
-                durable = Arrays.copyOf(durable, bytes.length); // the new size is there, and what it was for is not
+                durable = Arrays.copyOf(durable, bytes.length); // The new size survived, but the data did not.
             }
             bytes = durable.clone();
             dirty.clear();
@@ -156,7 +155,7 @@ public final class CrashDevice implements LogDevice {
     }
 
     private void apply(Change change) {
-        // a name is a link to a file: what stands for another file now, or for none, is not touched
+        // Skip the change if the durable name refers to another file, or to none.
         if (change.removed != null && !durableNames.remove(change.removed, change.content)) {
             return;
         }
@@ -165,7 +164,7 @@ public final class CrashDevice implements LogDevice {
         }
     }
 
-    /** The bytes of a file, to look at or to spoil. */
+    /** Returns the bytes of a file, which the caller may corrupt. */
     public byte[] bytes(String name) {
         return content(name).bytes;
     }
@@ -184,7 +183,7 @@ public final class CrashDevice implements LogDevice {
         durableNames.remove(name);
     }
 
-    /** A copy whose files stand as if all of them were forced. */
+    /** Returns a copy in which all files are synced. */
     public CrashDevice copy() {
         CrashDevice copy = new CrashDevice();
         names.forEach((name, content) ->
@@ -270,7 +269,7 @@ public final class CrashDevice implements LogDevice {
         return name.contains("/") ? name.substring(0, name.lastIndexOf('/')) : "";
     }
 
-    /** Says that there is room for so many bytes; does not count them. */
+    /** Sets the reported free space, which writes do not reduce. */
     public void room(long bytes) {
         room = bytes;
     }
@@ -280,7 +279,7 @@ public final class CrashDevice implements LogDevice {
         return room;
     }
 
-    /** Says that the disk holds so many bytes in all. */
+    /** Sets the reported size of the disk. */
     public void capacity(long bytes) {
         capacity = bytes;
     }

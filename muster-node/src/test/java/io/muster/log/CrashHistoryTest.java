@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random lives of a log on a disk that loses and tears what was not forced, with crashes at any operation, inside
- * recovery too. Whatever happens: what was acknowledged is there, what is there was written, in order and without
- * holes, and nothing is called damaged that is not.
+ * Runs random histories with crashes at any operation, including recovery, on a disk that loses and tears unsynced
+ * writes. The recovered log must be a prefix of the writes that includes all acknowledged ones, and must report no
+ * false damage.
  */
 @Tag("deep")
 final class CrashHistoryTest {
@@ -69,7 +69,7 @@ final class CrashHistoryTest {
         private final List<Write> since = new ArrayList<>();
         private LogModel proven = acked;
         private List<Write> ackedSinceProven = new ArrayList<>();
-        // with fewer groups, segments are sooner needed by none of them
+        // With fewer groups, segments become removable sooner.
         private final int groups;
         private long sequence;
         private long term = 1;
@@ -168,7 +168,7 @@ final class CrashHistoryTest {
             if (random.nextInt(5) > 0) {
                 log.force();
                 gone += log.stats().segmentsGone() - before;
-                // the headers of what is durable now say that what was durable when they were written is so
+                // Each durable batch header proves that the batches synced before it are durable.
                 proven = durable;
                 ackedSinceProven = new ArrayList<>(since);
                 acknowledge();
@@ -225,9 +225,7 @@ final class CrashHistoryTest {
             }
         }
 
-        /**
-         * An entry that the log holds, mostly the committed one; or one that it does not, as of a snapshot from afar.
-         */
+        /** Chooses a compaction point: usually the committed entry, and sometimes one that the log lacks. */
         private EntryId base(LogModel.State state, long committed) {
             List<Entry> entries = state.entries();
             int at = (int) (committed - state.base().index()) - 1;

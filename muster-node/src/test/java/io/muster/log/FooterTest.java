@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Segments that a start does not read, and what becomes of damage in them. */
+/** Tests footers, which let startup skip segments, and the detection of damage in skipped segments. */
 final class FooterTest {
     private static final int ENTRIES = 300;
     private static final int FORGOTTEN = 5;
@@ -27,7 +27,7 @@ final class FooterTest {
 
     private final CrashDevice device = new CrashDevice();
 
-    /** Ten segments or so, with all but the newest entries committed, and sealed as far as the background has come. */
+    /** Returns a log of about ten segments, mostly committed and sealed. */
     private SegmentedLog sealedLog() {
         SegmentedLog log = Logs.open(device);
         for (int i = 1; i <= ENTRIES; i++) {
@@ -100,18 +100,18 @@ final class FooterTest {
         assertTrue(Footer.begins(ByteBuffer.wrap(device.bytes(name)), header.limit(), header));
     }
 
-    /** Else a start would call the footers of an earlier build wrong: whoever changes them raises their version. */
+    /** A change of these bytes needs a new footer version, or startup would reject the footers of earlier builds. */
     @Test
     void theSameSegmentHasTheSameFooterInEachBuild() {
         sealedLog();
         ByteBuffer file = ByteBuffer.wrap(device.bytes(segments().get(3)));
         int length = file.getInt(LIMIT + 40);
         assertEquals(1, file.getInt(LIMIT + 48), "version");
-        // behind what only names the segment
+        // Skip the fields that identify the segment.
         assertEquals(-2007796431, RecordFormat.crc(file, LIMIT + 40, length - 40));
     }
 
-    /** Rot is the only way to see from outside that something was not read. */
+    /** Corruption is the only way to observe that a segment was not read. */
     @Test
     void damageThatStartupSkipsIsFoundByTheBackgroundCheck() {
         sealedLog();
@@ -124,7 +124,7 @@ final class FooterTest {
         LogDamagedException found = assertThrows(LogDamagedException.class, () -> Logs.readAll(log, device));
         assertEquals(name, found.file());
         assertTrue(found.offset() > 19_000 && found.offset() <= 20_000, found::toString);
-        Logs.readAll(log, device); // is told once, and this run goes on
+        Logs.readAll(log, device); // The damage is reported once, and the log stays writable.
         log.write(List.of(new Write.Append(1, 1, Logs.entries(ENTRIES + 1, ENTRIES + 1, 1, 700))));
         log.force();
 
@@ -150,7 +150,7 @@ final class FooterTest {
                 assertThrows(LogDamagedException.class, () -> Logs.open(device)).file());
     }
 
-    /** A leader may count on this node for them: it must not say that it holds what it has not read. */
+    /** A leader may count these entries towards a quorum, so the node must verify them before it reports them. */
     @Test
     @Tag("S7")
     void segmentsWithUncommittedEntriesAreReadAtStartup() {
@@ -189,7 +189,7 @@ final class FooterTest {
         assertTrue(hasFooter(disk, name), "it gets another one");
     }
 
-    /** No checksum finds it; only a program that is wrong writes it. */
+    /** The checksum is valid, as it would be after a bug in the writer. */
     @Test
     void aFooterThatContradictsItsSegmentFailsTheLogUntilRestart() {
         sealedLog();
@@ -230,7 +230,7 @@ final class FooterTest {
         assertEquals(LIMIT, findings.getFirst().offset());
     }
 
-    /** While footers are written, trusted and taken away, with and without what was not forced. */
+    /** Crashes while footers are written, used and removed, with and without the loss of unsynced data. */
     @Test
     void aCrashAtAnyOperationLosesNothing() {
         int trusted = 0;
@@ -333,7 +333,7 @@ final class FooterTest {
         return Footer.read(segment, next, new Window(device.open(segment.name()), 4096));
     }
 
-    /** With truncations, compactions, several groups and terms: footers lead to what their segments lead to. */
+    /** The histories have truncations, compactions, and several groups and terms. */
     @Test
     void recoveryGivesTheSameLogWithAndWithoutFooters() {
         int footers = 0;
@@ -405,7 +405,7 @@ final class FooterTest {
             log.prepare();
             model.apply(unit);
         }
-        // what waits is all committed, so that no segment has to be read for its sake
+        // Commit all entries, so that startup need not read their segments.
         for (int group = 1; group <= 3; group++) {
             List<Write> unit = List.of(new Write.SaveHardState(
                     group, 999, new HardState(999, 1, model.of(group).last())));

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A group that was deleted keeps no space, and no start brings it back. */
+/** Checks that a deleted group releases its space and stays deleted after a restart. */
 final class ForgottenGroupTest {
     private final CrashDevice device = new CrashDevice();
 
@@ -41,7 +41,7 @@ final class ForgottenGroupTest {
         assertEquals(Set.of(1), Logs.open(device).groups());
     }
 
-    /** Its records stay in segments that others need, before and behind the checkpoint from which a start goes on. */
+    /** Its records remain in segments that other groups need, before and after the recovery checkpoint. */
     @Test
     void remainingRecordsDoNotRestoreAForgottenGroup() {
         SegmentedLog log = Logs.open(device);
@@ -62,7 +62,7 @@ final class ForgottenGroupTest {
         assertEquals(305, log.read(1, 1, 400, Long.MAX_VALUE).size());
     }
 
-    /** Wherever the segment ends: there is a place for the record, or the next one begins. */
+    /** The record either fits the active segment or starts the next one. */
     @Test
     void aGroupIsForgottenAtAnyFillLevelOfTheSegment() {
         for (int filled = 0; filled < 80; filled++) {

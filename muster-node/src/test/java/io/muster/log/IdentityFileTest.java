@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The file that says who a data directory belongs to. */
+/** Tests the file that identifies the owner of a data directory. */
 final class IdentityFileTest {
     private final CrashDevice device = new CrashDevice();
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A data directory in memory that can be spoiled in any way and never gets large. It fails if somebody makes room for
- * reading more than a file holds, since a length on a spoiled disk must not cost memory.
+ * A small in-memory data directory that tests can corrupt. It fails a read whose buffer is larger than the file,
+ * because a corrupt length must not cause an allocation.
  */
 public final class ImageDevice implements LogDevice {
-    /** No file is made that is larger: the disk is full. */
+    /** Creating a larger file fails as on a full disk. */
     public static final int FILE_BYTES_MAX = 1 << 20;
     /** Headers are read at their full size, however short their file is. */
     private static final int HEADER_BYTES_MAX = 2 * 4096;

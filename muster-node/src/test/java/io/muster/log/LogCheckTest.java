@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is said about a log agrees with what a start does, whatever has happened to it. */
+/** Checks that the offline check and recovery agree about any damage. */
 class LogCheckTest {
     private static final int BLOCK = 512;
 
@@ -43,7 +43,7 @@ class LogCheckTest {
         return Objects.requireNonNull(device.files.get(name));
     }
 
-    /** One bit, a block, the end of a file or all of it. */
+    /** Corrupts one bit, a block, the end of a file or a whole file. */
     private static String spoil(ImageDevice device, SplittableRandom random) {
         List<String> names = List.copyOf(device.files.keySet());
         String name = names.get(random.nextInt(names.size()));
@@ -84,7 +84,7 @@ class LogCheckTest {
         assertTrue(lost > 100, "only " + lost + " directories were damaged");
     }
 
-    /** Every place, and not only the first one, where recovery stops. */
+    /** Recovery stops at the first damaged batch, but the check must report all. */
     @Test
     void allDamagedBatchesAreNamed() {
         LogImage image = LogImage.of(60, 700, true);

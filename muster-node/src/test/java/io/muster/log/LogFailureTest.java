@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A disk that refuses: the first failure is the last, unless only space is missing. */
+/** Checks that any disk error stops the log, except a lack of space. */
 final class LogFailureTest {
     private static final String SEGMENT = "log/0000000000000001.seg";
 
@@ -99,7 +99,7 @@ final class LogFailureTest {
         assertEquals(2, device.list("log").size());
     }
 
-    /** What was done to an earlier file of that name may be forgotten by a power loss, and a rename after it kept. */
+    /** A power loss may drop the operations on an earlier file of that name, and keep a later rename. */
     @Test
     void temporarySegmentNamesAreNeverReused() {
         SegmentedLog log = Logs.open(device);
@@ -115,7 +115,7 @@ final class LogFailureTest {
         assertEquals(3, created.stream().distinct().count(), created::toString);
     }
 
-    /** As many files can be made as there is room for. */
+    /** Makes the disk full after the given number of new files. */
     private void room(AtomicInteger files) {
         device.failWith((op, name) -> {
             if (op == Op.CREATE && name.startsWith("log/") && files.getAndDecrement() <= 0) {
@@ -143,7 +143,7 @@ final class LogFailureTest {
         assertThrows(LogFullException.class, () -> log.write(List.of(append(last, last))));
         assertEquals(last - 1, log.read(1, 1, last, Long.MAX_VALUE).size(), "what is there can be read");
 
-        // a start after a crash needs a segment: it says so and leaves everything as it is
+        // Recovery needs a new segment, so it reports the full disk and changes nothing.
         LogFailedException early = assertThrows(LogFailedException.class, () -> Logs.open(device));
         assertTrue(early.full());
         room.set(1);
@@ -153,7 +153,7 @@ final class LogFailureTest {
         assertEquals(last, Logs.open(device).restored(1).terms().lastIndex());
     }
 
-    /** Else its snapshots would go, and after a crash the log would begin behind one that is not there. */
+    /** Otherwise its snapshots would be deleted, and after a crash its log would depend on a missing snapshot. */
     @Test
     void aGroupIsNotForgottenWhileTheDiskIsFull() {
         SegmentedLog log = Logs.open(device);

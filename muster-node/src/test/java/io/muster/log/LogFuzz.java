@@ -21,13 +21,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovery of a data directory that was spoiled: bytes changed, moved and lost, files cut, lost and made up, with the
- * checksums mended or not.
+ * Fuzzes the recovery of a data directory with changed, moved and lost bytes and files, with or without recomputed
+ * checksums.
  *
- * <p>Always: the log opens, or says what is damaged and where, or that a file is not its own; nothing else is thrown,
- * and no length on the disk costs memory. A log that opens can be read, written, closed and opened again, and holds
- * the same then. If no checksum was mended, what it holds is what was written up to some unit, and nothing is missing
- * of what the intact rest of the directory proves durable.
+ * <p>The log must open, or report the damage or the foreign file, and no stored length may cause an allocation. A log
+ * that opens must be readable and writable, and must reopen with the same content. Unless checksums were recomputed, it
+ * must hold a prefix of the writes that includes everything the intact files prove durable.
  */
 public final class LogFuzz {
     private static final List<LogImage> IMAGES = List.of(
@@ -92,7 +91,7 @@ public final class LogFuzz {
         return null;
     }
 
-    /** What was made up may differ from a footer and yet be all that a start demands: then it is what the log holds. */
+    /** Forged data may contradict a footer and still pass recovery. It then counts as the content of the log. */
     private static SegmentedLog openForged(ImageDevice disk) {
         SegmentedLog log = LogImage.open(disk);
         for (int footers = disk.files.size(); footers >= 0; footers--) {
@@ -172,11 +171,7 @@ public final class LogFuzz {
                 : 0;
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return every image as it is, and with one edit of each kind
-     */
+    /** Returns the seed inputs: each image unchanged, and with one edit of each kind. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         for (int image = 0; image < IMAGES.size(); image++) {
@@ -193,7 +188,7 @@ public final class LogFuzz {
         return seeds;
     }
 
-    /** A footer that says something else, under a checksum that is right. */
+    /** Returns an input that changes a footer and recomputes its checksum. */
     private static byte[] forgedFooter(int at) {
         byte block = (byte) (SegmentHeader.limit(LogOptions.SEGMENT_BYTES_MIN) / 512);
         byte write = (byte) LogSpoiler.Edit.WRITE.code();
@@ -205,7 +200,7 @@ public final class LogFuzz {
 
     private static byte[] seed(int image, LogSpoiler.Edit edit, int file) {
         List<Integer> bytes = new ArrayList<>(List.of(image));
-        // in the third batch behind the header: the first that is not of the log itself
+        // Edit the third batch, which is the first after the link and the checkpoint.
         bytes.addAll(List.of(edit.code(), file + 1, 10, 70, 5, 1, 2, 3, 4, 5));
         if (edit == LogSpoiler.Edit.WRITE) {
             bytes.addAll(List.of(LogSpoiler.Edit.MEND.code(), file + 1, 10, 0));

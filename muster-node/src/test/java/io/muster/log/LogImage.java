@@ -9,29 +9,28 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A data directory as some run left it, with all that is known about it: what the log held after each unit, and which
- * batches prove what.
+ * A data directory after a run, with the expected state after each write and the location of each batch.
  *
  * @param device the files
- * @param states what groups 1 to 4 held after 0, 1, 2 .. units
+ * @param states the content of groups 1 to 4 after 0, 1, 2 and more writes
  * @param ends number of the last batch of each of these
  * @param batches all batches in all files
  */
 record LogImage(ImageDevice device, List<LogModel> states, List<Long> ends, List<Placed> batches) {
-    /** A batch and where it stands. */
+    /** A batch and its location. */
     record Placed(String file, int offset, Batch batch) {}
 
-    /** A run of some units, each forced, stopped in order or killed. */
+    /** Returns the image of some synced writes, followed by a clean stop or a crash. */
     static LogImage of(int units, int payloadBytes, boolean clean) {
         return of(units, payloadBytes, clean, false);
     }
 
-    /** The same with a log that begins later and later, if that is wanted. */
+    /** Returns an image whose log is optionally compacted during the run. */
     static LogImage of(int units, int payloadBytes, boolean clean, boolean compacted) {
         return of(units, payloadBytes, clean, compacted ? Kind.COMPACTED : Kind.PLAIN);
     }
 
-    /** The same with a log that is known to be committed, so that most segments have a footer that may be trusted. */
+    /** Returns an image whose entries are committed, so that startup can use most footers. */
     static LogImage sealed(int units, int payloadBytes, boolean clean) {
         return of(units, payloadBytes, clean, Kind.SEALED);
     }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What a log should hold, in the plainest way: states of groups, changed by one record at a time. */
+/** A reference model of the log, which applies one record at a time. */
 final class LogModel {
     /** What one group holds: entries behind a base. */
     record State(HardState hardState, EntryId base, List<Entry> entries) {
@@ -43,7 +43,7 @@ final class LogModel {
         return groups.getOrDefault(group, EMPTY);
     }
 
-    /** Splits a unit into what may survive a crash by itself: single records. */
+    /** Splits a write batch into single records, since a crash may keep any prefix of them. */
     static List<Write> records(List<Write> unit) {
         List<Write> records = new ArrayList<>();
         for (Write write : unit) {

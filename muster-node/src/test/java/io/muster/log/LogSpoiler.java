@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edits a data directory as an input says: every edit is a byte for its kind, one for the file, two bytes for a block
- * and an offset in it, and what the kind needs.
+ * Corrupts a data directory as a fuzzer's input directs. Each edit has one byte each for its kind, the file, the block
+ * and the offset, followed by its arguments.
  */
 final class LogSpoiler {
     private static final int BLOCK = 512;
@@ -28,14 +28,14 @@ final class LogSpoiler {
         CUT,
         /** The file is gone. */
         LOSE,
-        /** The file stands under another name too. */
+        /** The file is copied to another name. */
         DUPLICATE,
         /** Checksums of a batch, its records and all that follow are computed anew, or that of a footer: forgery. */
         MEND,
         /** Checksums of the header of the file are computed anew: forgery. */
         MEND_HEADER;
 
-        /** How an input names it: its place in the list, so a new one goes to the end. */
+        /** Returns the number in stored inputs. Add new edits at the end, so that it stays the same. */
         int code() {
             return EDITS.indexOf(this);
         }
@@ -54,7 +54,7 @@ final class LogSpoiler {
         return device;
     }
 
-    /** Whether anything was made to look as if it had been written. */
+    /** Returns whether any checksum was recomputed. */
     boolean forged() {
         return forged;
     }
@@ -112,7 +112,7 @@ final class LogSpoiler {
         }
     }
 
-    /** From a batch on, as far as lengths lead; the salt, the segment and the place are made right too. */
+    /** Recomputes the checksums of a batch and its successors, and corrects their salt, segment and position. */
     private void mend(byte[] file, int from, String name) {
         forged = true;
         ByteBuffer bytes = ByteBuffer.wrap(file);
@@ -152,7 +152,7 @@ final class LogSpoiler {
         try {
             return SegmentHeader.decode(bytes, name);
         } catch (LogFailedException e) {
-            return null; // of a newer version, and so no batch of it will be read
+            return null; // The segment has a newer version, so its batches are never read.
         }
     }
 

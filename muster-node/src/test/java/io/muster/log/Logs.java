@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Small things that the tests of the log share. */
+/** Fixtures for the tests of the log. */
 final class Logs {
     static final LogOptions SMALL = new LogOptions(32 << 10, 512, true);
     static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
@@ -35,9 +35,9 @@ final class Logs {
     }
 
     /**
-     * What a start finds, and what is found soon after it in the background.
+     * Opens a log and completes its background check.
      *
-     * @throws LogDamagedException if anything is; what only the background has found, a second start must find as well
+     * @throws LogDamagedException on damage; if only the background check finds it, a second start must find it too
      */
     static SegmentedLog openAndReadAll(Supplier<SegmentedLog> start, LogDevice device) {
         SegmentedLog log = start.get();
@@ -51,7 +51,7 @@ final class Logs {
         }
     }
 
-    /** As the background thread does it in the first seconds after a start. */
+    /** Runs the background check to its end. */
     static void readAll(SegmentedLog log, LogDevice device) {
         for (int i = device.list(SegmentFiles.DIRECTORY).size(); i >= 0; i--) {
             log.prepare();

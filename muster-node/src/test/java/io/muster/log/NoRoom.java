@@ -2,11 +2,11 @@ package io.muster.log;
 
 import java.io.IOException;
 
-/** A full disk, for tests of those who wait for room. */
+/** The exception of a full disk, for tests in other packages. */
 public final class NoRoom {
     private NoRoom() {}
 
-    /** What a log says that needs another segment. */
+    /** Returns the exception of a log that cannot create its next segment. */
     public static LogFullException exception() {
         return new LogFullException(new NoSpaceException("/data/log: no room", new IOException("no space left")));
     }

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a log is after a stop, clean or not. */
+/** Tests recovery after clean stops and crashes. */
 final class RecoveryTest {
     private static final String SEGMENT = "log/0000000000000001.seg";
     private static final int FIRST_BATCH = SegmentHeader.BYTES + 1024;

@@ -45,7 +45,7 @@ final class SegmentsTest {
         }
     }
 
-    /** The checkpoint of the next segment must not tell of the record that has found no room in this one. */
+    /** The next segment's checkpoint must not include the record that did not fit this segment. */
     @Test
     void aSegmentMayEndBeforeAHardState() {
         List<Write> unit = new ArrayList<>();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The end of a log, spoiled at every byte. Four units of one batch each; the last one is not proven by anything, so
- * a node must start whatever happens to it, and must not start when anything before it is spoiled.
+ * Corrupts the end of a log of four batches at every byte. Nothing proves the last batch durable, so the log must open
+ * whatever happens to it. Damage to an earlier batch must prevent the start.
  */
 final class TornTailTest {
     private static final String SEGMENT = "log/0000000000000001.seg";
@@ -106,7 +106,7 @@ final class TornTailTest {
         for (int cut = start(2); cut <= ends.get(4); cut++) {
             byte[] spoiled = whole.clone();
             Arrays.fill(spoiled, cut, spoiled.length, (byte) 0);
-            // zeros may be what stood there anyway
+            // The original bytes may have been zeros too.
             int kept = unitsBefore(whole, cut);
             while (kept < 4 && Arrays.equals(whole, 0, ends.get(kept + 1), spoiled, 0, ends.get(kept + 1))) {
                 kept++;

@@ -19,19 +19,19 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** The machine stops at every operation, on a disk that keeps any part of what was not forced. */
+/** Crashes at every operation, on a disk that keeps a random part of the unsynced data. */
 class SnapshotCrashTest {
     private static final int BYTES = 20 * CHUNK + 30;
 
     private final SplittableRandom random = new SplittableRandom(7);
 
-    /** What one life of the store did before the machine stopped. */
+    /** The operations on the store before a crash. */
     private interface Life {
         /** Returns after the last operation, or throws {@link CrashDevice.Crash}. */
         void live(SnapshotStore store);
     }
 
-    /** Returns false if the life ended by itself. */
+    /** Returns false if the operations finished before the crash. */
     private boolean crashes(CrashDevice disk, int operation, int keepOf8, Life life) {
         SnapshotStore store = Snapshots.open(disk);
         disk.crashAfter(operation);
@@ -80,7 +80,7 @@ class SnapshotCrashTest {
         // a snapshot that was seen after a restart must not be gone after the next
         disk.restart(random, 0);
         assertEquals(marks, Snapshots.open(disk).marks(1));
-        // the same snapshot again: no file of the first try may stand in its way, or for it
+        // Leftovers of the first attempt must neither block the same snapshot nor pass for it.
         boolean again = crashes(disk, random.nextInt(40), keepOf8, next -> Snapshots.take(next, 1, 20, BYTES));
         store = Snapshots.open(disk);
         assertEquals(Optional.empty(), store.damage(1));
@@ -90,7 +90,7 @@ class SnapshotCrashTest {
         return crashed;
     }
 
-    /** The log is cut on the word of the process that has seen the snapshot. */
+    /** A process that has seen the snapshot may compact the log. */
     @Test
     void aSnapshotSeenAfterACrashSurvivesALaterPowerLoss() {
         boolean ended = false;
@@ -137,7 +137,7 @@ class SnapshotCrashTest {
         assertArrayEquals(all, Snapshots.read(Snapshots.open(disk), 1, mark));
     }
 
-    /** It would be laid over the log of a new group of the same name. */
+    /** A new group with the same name would restore it. */
     @Test
     void theSnapshotOfARetiredGroupDoesNotComeBackAfterTheNextStart() {
         CrashDevice disk = new CrashDevice();
@@ -174,7 +174,7 @@ class SnapshotCrashTest {
                     writer.commit();
                 });
                 if (crashed) {
-                    // crashes while it goes on, too, as often as it takes
+                    // Crash the resumed download too, until it completes.
                     while (crashes(disk, random.nextInt(40), keepOf8, store -> goOn(store, all, expected, there[0]))) {
                         there[0] = 0;
                     }

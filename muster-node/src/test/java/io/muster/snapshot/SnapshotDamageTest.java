@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whatever happens to the bytes of a snapshot: what is read is what was written, or nothing. */
+/** Checks that a damaged snapshot never yields wrong content. */
 class SnapshotDamageTest {
     private static final int BYTES = 2 * CHUNK + 50;
 

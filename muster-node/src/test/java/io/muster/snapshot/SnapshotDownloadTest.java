@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotDownloadTest {
     private static final long SECOND = 1_000_000_000L;
-    /** Ten bytes a piece, three on their way, one piece in a millisecond. */
+    /** Chunks of ten bytes, three in flight, and one per millisecond. */
     private static final Pace PACE = new Pace(10, 3, 10_000, SECOND);
 
     private static final long STEP = SECOND / 1000;
@@ -182,7 +182,7 @@ class SnapshotDownloadTest {
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 1, 1, 0));
     }
 
-    /** A network that loses, doubles, delays and reorders questions and answers. */
+    /** The network loses, duplicates, delays and reorders requests and responses. */
     @Test
     void aDownloadCompletesWhateverTheOrderOfItsChunks() {
         for (int seed = 0; seed < 500; seed++) {

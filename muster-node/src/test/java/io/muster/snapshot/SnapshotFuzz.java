@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * Any bytes in the place of a snapshot, or of one that is half fetched, with the checksums mended or not.
+ * Fuzzes complete and partly downloaded snapshot files, with or without recomputed checksums.
  *
- * <p>A snapshot is refused with its place, or it holds what can be written again in the very same bytes. A half-fetched
- * one is thrown away, or goes on to be what was to be fetched; only forged checksums can spoil it, which is noticed
- * before it counts. No length in it costs memory.
+ * <p>A snapshot is rejected with the location of the damage, or its content encodes to the same bytes. A partial
+ * download is discarded or completes correctly; forged checksums are detected before it is committed. No stored length
+ * may cause an allocation.
  */
 public final class SnapshotFuzz {
     private static final String NAME = "snap/00000001-000000000000000a-0000000000000001";
@@ -122,11 +122,7 @@ public final class SnapshotFuzz {
         }
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return snapshots of some lengths, whole and unfinished, and some that were cut
-     */
+    /** Returns the seed inputs: complete, partial and truncated snapshots. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         for (int bytes : List.of(0, 1, Snapshots.CHUNK, 2 * Snapshots.CHUNK + 5)) {

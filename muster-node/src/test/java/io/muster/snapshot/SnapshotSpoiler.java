@@ -3,13 +3,13 @@ package io.muster.snapshot;
 import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 
-/** What an attacker can do, and no disk: give a spoiled file the checksums that it should have. */
+/** Recomputes the checksums of a corrupted file, as an attacker could. */
 final class SnapshotSpoiler {
     private static final int FIXED = 64;
 
     private SnapshotSpoiler() {}
 
-    /** Mends all checksums but that of the whole content. */
+    /** Recomputes all checksums except that of the whole content. */
     static void mend(byte[] file) {
         int end = file.length - SnapshotHeader.TRAILER;
         if (end < FIXED) {

@@ -24,7 +24,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is special about snapshots in files. What every store does stands in the contract of muster-testing. */
+/** Tests the file-based store. The contract in muster-testing covers what all stores share. */
 class SnapshotStoreTest {
     private final CrashDevice disk = new CrashDevice();
     private final SnapshotStore store = Snapshots.open(disk);

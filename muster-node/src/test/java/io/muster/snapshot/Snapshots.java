@@ -7,10 +7,10 @@ import io.muster.raft.SnapshotMark;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
-/** Small things that the tests of snapshots share. */
+/** Fixtures for the tests of snapshots. */
 public final class Snapshots {
     public static final UUID CLUSTER = new UUID(3, 4);
-    /** Content of a chunk: small, so that little content has many. */
+    /** A small chunk size, so that short content spans many chunks. */
     public static final int CHUNK = 100;
 
     private Snapshots() {}
@@ -39,7 +39,7 @@ public final class Snapshots {
         }
     }
 
-    /** All of a snapshot. */
+    /** Returns the whole content of a snapshot. */
     public static byte[] read(SnapshotStore store, int group, SnapshotMark mark) {
         try (SnapshotReader reader = store.read(group, mark.last()).orElseThrow()) {
             return reader.piece(0, (int) reader.content().bytes());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections that this node has to make: again after each loss, by name, and to addresses without a node id. */
+/** Tests outgoing connections: reconnects, name resolution, and addresses without a node id. */
 @Timeout(60)
 class DialTest {
     private final Wired wired = new Wired();
@@ -200,7 +200,7 @@ class DialTest {
         wired.until(() -> n1.sees(n2) && n2.sees(n1), "connected once they are named");
     }
 
-    /** A node that joins asks until it is known there; the second question was never put if nothing came in between. */
+    /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
     void anIdentifiedAddressIsProbedAgainIfItIsStillListed() {
         Member n1 = wired.start("n1");

@@ -27,9 +27,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * All that one connection receives, from its first byte on: the magic, a handshake, then frames. Whatever it is, and
- * into whatever pieces the network cuts it: the same frames come out, up to the same refusal, and all memory that was
- * granted is given back.
+ * Fuzzes the whole input of a connection: the magic, a handshake and frames. Every fragmentation must give the same
+ * frames and the same rejection, and must release all reserved memory.
  */
 public final class FrameStreamFuzz {
     private static final int MEMORY = 1 << 20;
@@ -122,7 +121,7 @@ public final class FrameStreamFuzz {
         }
     }
 
-    /** Mends one frame after the other, as far as their lengths lead. */
+    /** Recomputes the checksums of all frames that their lengths delimit. */
     private static void mend(byte[] stream) {
         ByteBuffer all = ByteBuffer.wrap(stream);
         int at = WireVersion.MAGIC_BYTES;
@@ -139,11 +138,7 @@ public final class FrameStreamFuzz {
         }
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return a connection that sends every kind, one that sends much, and the beginnings of others
-     */
+    /** Returns the seed inputs: a stream with every frame kind, a long one, and partial ones. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         ByteArrayOutputStream all = begun("hello");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who is let in, what the others are told, and that the member is none the worse for it. */
+/** Checks which peers are admitted, what rejected peers are told, and that other connections are unaffected. */
 @Timeout(60)
 class HandshakeTest {
     private final Wired wired = new Wired();

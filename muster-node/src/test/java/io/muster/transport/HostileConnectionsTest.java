@@ -84,7 +84,7 @@ class HostileConnectionsTest {
         for (int i = 0; i < 300; i++) {
             byte[] bytes = new byte[random.nextInt(12, 300)];
             random.nextBytes(bytes);
-            // A length that may be believed, so that more than the length is looked at.
+            // Use a plausible length, so that the checks after it run too.
             ByteBuffer.wrap(bytes).putInt(0, bytes.length - 4);
             try (Stranger stranger = Stranger.connect(n1).magic().say(ByteBuffer.wrap(bytes))) {
                 wired.until(stranger::isEnded, "closed");
@@ -159,7 +159,7 @@ class HostileConnectionsTest {
         ByteBuffer frame = ByteBuffer.allocate(FrameCodec.sizeOf(large));
         FrameCodec.encode(large, frame);
         n2.say(frame.slice(0, 1000));
-        // A byte now and then is a sign of life, and holds memory that others wait for.
+        // An occasional byte keeps the connection active while it holds memory that others wait for.
         for (int i = 0; i < 20 && !n2.isEnded(); i++) {
             wired.pass(Duration.ofMillis(500));
             n2.say(ByteBuffer.allocate(1));

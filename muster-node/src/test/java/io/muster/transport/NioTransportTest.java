@@ -158,7 +158,7 @@ class NioTransportTest {
         }
     }
 
-    /** A silent group has nothing else to go by: a node that stalled again and again stayed ready without anybody. */
+    /** A quiescent group relies on this time, so repeated pauses must not keep an isolated node ready. */
     @Test
     void aLocalPauseResetsTheSilenceOfAPeerOnlyOnce() {
         Member n1 = wired.start("n1");

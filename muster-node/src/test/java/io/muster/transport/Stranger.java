@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A socket in the hand of a test, which may say anything: a port scanner, a hung peer, or a node in its own words. */
+/** A raw socket with which a test plays a port scanner, a hung peer or a node. */
 final class Stranger implements AutoCloseable {
     private final SocketChannel channel;
     private final ByteBuffer in = ByteBuffer.allocate(1 << 20);
@@ -31,7 +31,7 @@ final class Stranger implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Connects to a member; the system accepts for it, so that no turn is needed. */
+    /** Connects to a member. The operating system accepts the connection, so the member need not poll. */
     static Stranger connect(Wired.Member to) {
         return connect(to, 0);
     }
@@ -51,7 +51,7 @@ final class Stranger implements AutoCloseable {
         }
     }
 
-    /** Of a node of this cluster: every rule agrees with it. */
+    /** Returns a valid greeting for this cluster. */
     static Greeting greeting(String nodeId) {
         return Greeting.of(nodeId).cluster(Wired.CLUSTER);
     }
@@ -85,7 +85,7 @@ final class Stranger implements AutoCloseable {
         return say(frame.flip());
     }
 
-    /** Writes all of it; a test never says more than a socket takes. */
+    /** Writes all bytes, which must fit the socket's buffer. */
     Stranger say(ByteBuffer bytes) {
         try {
             int more = 1000;

@@ -14,10 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/**
- * Some transports on loopback, driven from one thread. Their clock can be set forward, so that nothing waits for a
- * timeout; what has to happen is awaited by polling all of them until it has.
- */
+/** Transports on loopback that one thread drives. Tests advance their clock instead of waiting for timeouts. */
 final class Wired implements AutoCloseable {
     static final ClusterId CLUSTER = new ClusterId(1, 2);
     static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -26,7 +23,7 @@ final class Wired implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
     private long skewNanos;
 
-    /** One node and what its transport told it. */
+    /** A node with the events that its transport reported. */
     static final class Member implements Transport.Receiver {
         final String nodeId;
         final NioTransport transport;
@@ -141,7 +138,7 @@ final class Wired implements AutoCloseable {
         members.remove(member);
     }
 
-    /** Gives everybody the addresses of all, and waits until all lanes are up. */
+    /** Gives each member all addresses, and waits until all lanes are connected. */
     void connectAll() {
         introduce();
         until(() -> members.stream().allMatch(this::hasAllLanes), "all lanes up");
@@ -159,7 +156,7 @@ final class Wired implements AutoCloseable {
                 && lanes >= 2L * (members.size() - 1);
     }
 
-    /** One turn of each member. */
+    /** Polls each member once. */
     void turn() {
         for (Member member : List.copyOf(members)) {
             member.transport.poll(members.size() == 1 ? 1_000_000 : 200_000, member);

@@ -205,7 +205,7 @@ class FrameCodecTest {
             assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(frame));
         }
         byte[] gone = good.clone();
-        gone[31] = 0; // not found, and yet there is a piece
+        gone[31] = 0; // The status says not found, but the frame has a chunk.
         Samples.mend(gone);
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(gone));
     }

@@ -14,9 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One whole frame of any kind: it is refused by a {@link FrameException}, or it means something that can be said again,
- * in the same bytes where the layout is fixed. A first byte that is odd has the length and the checksums mended, since
- * a stranger can compute them too.
+ * Fuzzes one frame of any kind. It is rejected with a {@link FrameException} or round-trips, to the same bytes if its
+ * layout is fixed. If the first input byte is odd, the length and the checksums are recomputed, as an attacker could
+ * do.
  */
 public final class FrameFuzz {
     private FrameFuzz() {}
@@ -88,11 +88,7 @@ public final class FrameFuzz {
         return bytes;
     }
 
-    /**
-     * Where to start from.
-     *
-     * @return every sample frame, as it is and to be mended
-     */
+    /** Returns the seed inputs: each sample frame, with and without the flag that recomputes checksums. */
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         Samples.frames().forEach((name, frame) -> {

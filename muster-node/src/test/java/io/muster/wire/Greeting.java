@@ -1,6 +1,6 @@
 package io.muster.wire;
 
-/** A hello that nobody has anything against, but for what a test changes in it. */
+/** Builds a valid hello, whose fields a test can change. */
 public final class Greeting {
     private final String nodeId;
     private int versionMin = WireVersion.MIN;
@@ -56,7 +56,7 @@ public final class Greeting {
         return this;
     }
 
-    /** The hello; {@link Hello#with} gives it a passport. */
+    /** Returns the hello, to which {@link Hello#with} adds a {@link HandshakeInfo}. */
     public Hello hello() {
         return new Hello(
                 versionMin,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 
-/** What strangers may send: anything. The only answer is a {@link FrameException}, and nothing large is allocated. */
+/** Checks that invalid bytes cause only a {@link FrameException}, and no large allocation. */
 class HostileBytesTest {
     @Test
     void randomBytesAreRefused() {

@@ -120,7 +120,7 @@ public final class Samples {
         return all;
     }
 
-    /** Handshakes that say more or less of the data. */
+    /** Returns handshakes with different optional fields. */
     private static Map<String, byte[]> hellos() {
         Map<String, byte[]> all = new LinkedHashMap<>();
         List<String> two = List.of("h2:9993", "h3:1");
@@ -233,7 +233,7 @@ public final class Samples {
         return bytes;
     }
 
-    /** What an attacker can do: compute checksums, those of records excepted. */
+    /** Recomputes the checksums of a frame, except those of its records. */
     public static void mend(byte[] frame) {
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         for (FrameKind kind : FrameKind.values()) {
@@ -258,7 +258,7 @@ public final class Samples {
         return decode(ByteBuffer.wrap(frame));
     }
 
-    /** Decodes and consumes what stands between position and limit. */
+    /** Decodes and consumes the remaining bytes of a buffer. */
     public static Object decode(ByteBuffer buffer) {
         if (buffer.remaining() < 7) {
             return FrameCodec.decodeMessage(buffer, FROM, TO, LIMITS);
