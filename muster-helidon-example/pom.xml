@@ -17,7 +17,7 @@
   <properties>
     <module.name>io.muster.example</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Manifests of Helidon jars list neighbours that a Maven repository keeps elsewhere: not ours to mend. -->
+    <!-- Manifests of Helidon jars list neighbours that a Maven repository keeps elsewhere: Muster cannot fix that. -->
     <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
     <javac.lint>all,-processing,-path,-classfile</javac.lint>
     <!-- With -Dtemporal.scope=runtime the jar can run its orders on Temporal. -->

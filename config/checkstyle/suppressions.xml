@@ -15,4 +15,6 @@
   <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
+  <!-- Sample applications may have real doors and couriers. -->
+  <suppress checks="IllegalTokenText" files="[\\/](src[\\/]test|muster-runtimes|muster-helidon-example)[\\/]"/>
 </suppressions>

@@ -168,7 +168,7 @@ class ArchitectureTest {
         assertEquals(Map.of(), sizes, "packages with more than " + TYPES_MAX + " top-level types");
     }
 
-    /** That each key gets into the configuration is shown by MusterConfigTest; here, that somebody takes it out. */
+    /** Checks that some code reads each value. MusterConfigTest checks that each key sets one. */
     @ArchTest
     static void noKeyIsDead(JavaClasses all) {
         Set<String> dead = new TreeSet<>();
@@ -186,7 +186,7 @@ class ArchitectureTest {
         assertEquals(Set.of(), dead, "configured, and read by nobody");
     }
 
-    /** By others than the reader of the configuration, or by a method of the record that says what follows from it. */
+    /** Ignores the configuration parser, and counts the record's own derived methods. */
     private static boolean isRead(JavaField value) {
         JavaMethod accessor = value.getOwner().getMethod(value.getName());
         return accessor.getAccessesToSelf().stream()
@@ -215,7 +215,7 @@ class ArchitectureTest {
         return name.equals("io.muster") || name.equals("io.muster.read") || name.equals("io.muster.spi");
     }
 
-    /** What a storage of a user speaks of; see {@link io.muster.spi.Storage}. */
+    /** Returns whether a custom {@link io.muster.spi.Storage} needs the type. */
     private static boolean isPortOfStorage(JavaClass type) {
         return type.isEquivalentTo(LogStore.class)
                 || type.isEquivalentTo(LogDevice.class)
@@ -234,7 +234,7 @@ class ArchitectureTest {
         return clock && access.getTarget().getName().equals("sleep");
     }
 
-    /** Not what the compiler made, and not what a foreign type has named before us. */
+    /** Excludes synthetic methods and overrides of third-party methods. */
     private static boolean oursToName(JavaMethod method) {
         boolean made = method.getModifiers().contains(JavaModifier.SYNTHETIC);
         return !made

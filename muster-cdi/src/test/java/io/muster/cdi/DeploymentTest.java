@@ -243,7 +243,7 @@ class DeploymentTest {
 
     /** Beside its facade the plain instance would be another one, and a call of that would change one replica only. */
     @Test
-    void whoeverLooksForAllBeansOfATypeFindsOneOfEachClass() {
+    void aLookupOfAllBeansOfATypeFindsOneOfEachClass() {
         try (Container container = Container.of(Decorated.class, Unused.class)) {
             int calls = 0;
             for (Counting each : container.all(Counting.class, Any.Literal.INSTANCE)) {

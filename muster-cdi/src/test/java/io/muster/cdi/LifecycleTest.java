@@ -45,7 +45,7 @@ class LifecycleTest {
 
         void late(@Observes @Priority(10_000) @BeforeDestroyed(ApplicationScoped.class) Object event) {
             REFUSED.add(assertThrows(RuntimeException.class, () -> stock.level("x")));
-            // whoever repeats a call hears nothing of the first try by that
+            // A refused retry says nothing about the outcome of the first attempt.
             REFUSED.add(assertThrows(CommandTimeoutException.class, () -> CallOptions.retry(new CommandId(7, 1))
                     .call(() -> stock.receive("x", 1))));
         }

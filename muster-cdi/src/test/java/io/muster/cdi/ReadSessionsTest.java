@@ -87,7 +87,7 @@ class ReadSessionsTest {
         long written = seen(session);
         assertTrue(written > 0);
         assertEquals(0L, requests.<Long>during(() -> seen(session)));
-        // a position from elsewhere would hold up everybody
+        // A foreign position in the shared session would delay all callers.
         String text = session.text();
         assertThrows(IllegalStateException.class, () -> session.join(text));
         session.join("");

@@ -82,7 +82,7 @@ class RollingReleaseTest {
         }
     }
 
-    /** Calls before its node has met anybody who could tell that this is too early. */
+    /** Calls the new method before its node has learned that its peers lack it. */
     @ApplicationScoped
     public static class Hasty {
         @Inject
@@ -141,7 +141,7 @@ class RollingReleaseTest {
         ports.forEach(FreePort::close);
     }
 
-    /** Whoever brings the version out waits until a node is ready, and the new group has no quorum of the first one. */
+    /** A rollout waits until each node is ready, although the new group has no quorum after the first node. */
     @Test
     void aNewGroupHoldsUpNoRelease() throws Exception {
         for (int i = 0; i < 3; i++) {

@@ -61,7 +61,7 @@ class SnapshotTest {
         private final Map<String, Integer> guests = new TreeMap<>();
         private transient int applied;
 
-        /** A structure of somebody else. */
+        /** A third-party data structure. */
         private static final class Seats {
             private final BitSet taken = new BitSet();
 

@@ -248,7 +248,7 @@ class FollowerTest {
             int one = patience(1, group);
             int two = patience(2, group);
             assertTrue(Math.abs(one - two) >= 3, one + " and " + two + " ticks in group " + group);
-            assertTrue(Math.min(one, two) <= 4, "somebody stands at once");
+            assertTrue(Math.min(one, two) <= 4, "one follower campaigns at once");
             first += one < two ? 1 : 0;
         }
         assertTrue(first > 30 && first < 70, "1 is the first in " + first + " of 100 groups");

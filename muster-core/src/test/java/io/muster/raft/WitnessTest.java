@@ -38,7 +38,7 @@ class WitnessTest {
         assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty());
         List<Effect> answers = Probe.concat(witness.receive(preVote(1, new EntryId(2, 2))), witness.sync());
         assertTrue(messages(answers, Message.VoteReply.class).getFirst().granted());
-        assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty(), "whoever asked can win without it");
+        assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty(), "the candidate can win without it");
     }
 
     @Test

@@ -260,7 +260,7 @@ final class MvSnapshots implements SnapshotStore {
         snapshots.forget(group);
     }
 
-    /** Leaves the target as it is where there is nothing to read: whoever asks finds out by the checksum. */
+    /** Leaves the target unchanged where data is missing. The caller detects that by the checksum. */
     private void load(String name, long number, ByteBuffer target) {
         change(() -> {
             byte[] chunk;

@@ -58,7 +58,7 @@ public final class Discovery {
      * @param port port at each of them
      * @param pause time from one question to the next, {@code muster.discovery.poll-interval}
      * @param resolver may block
-     * @param whenAnswered called on another thread with every answer, to wake whoever polls
+     * @param whenAnswered called on another thread with every answer, to wake the polling thread
      * @return not asked yet
      */
     public static Discovery byName(String name, int port, Duration pause, Resolver resolver, Runnable whenAnswered) {
@@ -77,7 +77,7 @@ public final class Discovery {
      *
      * @param file as {@link PeerFile} describes it
      * @param pause time from one reading to the next, {@code muster.discovery.poll-interval}
-     * @param whenAnswered called on another thread with every answer, to wake whoever polls
+     * @param whenAnswered called on another thread with every answer, to wake the polling thread
      * @return not read yet
      */
     public static Discovery inFile(Path file, Duration pause, Runnable whenAnswered) {

@@ -16,7 +16,7 @@ public final class DutyRunner implements Worker {
 
     private final Duty duty;
     private final Consumer<Throwable> onFailure;
-    private final WakeSignal bell;
+    private final WakeSignal signal;
     private final Thread thread;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean stopping;
@@ -29,12 +29,12 @@ public final class DutyRunner implements Worker {
      *
      * @param onFailure called once, on the duty's thread, if an iteration throws
      */
-    public DutyRunner(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
+    public DutyRunner(Duty duty, WakeSignal signal, Consumer<Throwable> onFailure) {
         this.duty = duty;
-        this.bell = bell;
+        this.signal = signal;
         this.onFailure = onFailure;
         this.thread = Thread.ofPlatform().name(duty.name()).daemon(true).unstarted(this::run);
-        bell.ownedBy(thread);
+        signal.ownedBy(thread);
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class DutyRunner implements Worker {
     @Override
     public void stop() {
         stopping = true;
-        bell.wake();
+        signal.wake();
     }
 
     @Override

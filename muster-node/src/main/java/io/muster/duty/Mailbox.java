@@ -41,20 +41,20 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     private final int capacity;
-    private final WakeSignal bell;
+    private final WakeSignal signal;
     private final Class<T> type;
     private volatile @Nullable Item top;
     // Items that a drain removed but did not deliver, because the consumer threw; oldest first.
     private @Nullable Item stranded;
 
     /** Creates an empty mailbox, whose signal wakes the consumer. */
-    public Mailbox(Class<T> type, int capacity, WakeSignal bell) {
+    public Mailbox(Class<T> type, int capacity, WakeSignal signal) {
         if (capacity < 1) {
             throw new IllegalArgumentException("invalid mailbox capacity " + capacity);
         }
         this.type = type;
         this.capacity = capacity;
-        this.bell = bell;
+        this.signal = signal;
     }
 
     /**
@@ -66,7 +66,7 @@ public final class Mailbox<T extends Mailbox.Item> {
     public boolean offer(T item) {
         boolean taken = leave(item);
         if (taken) {
-            bell.ring();
+            signal.ring();
         }
         return taken;
     }
@@ -95,7 +95,7 @@ public final class Mailbox<T extends Mailbox.Item> {
 
     /** Wakes the consumer for items that {@link #leave} has added. */
     public void ring() {
-        bell.ring();
+        signal.ring();
     }
 
     /**

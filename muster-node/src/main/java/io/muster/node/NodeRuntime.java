@@ -307,13 +307,13 @@ final class NodeRuntime implements RunningNode {
 
         writers.add(end(threads.log(), "muster-log", deadline));
         writers.add(end(threads.maintenance(), "muster-bg", deadline));
-        writers.add(end(threads.snapshotWorker(), "muster-courier", deadline));
+        writers.add(end(threads.snapshotWorker(), "muster-snapshot", deadline));
         threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
         pollUntil(() -> !metadata.isDurable() && health.failure() == null, deadline);
         CompletableFuture<?> page = metadata.close();
         pollUntil(() -> !page.isDone(), deadline);
         if (!page.isDone()) {
-            leftBehind("muster-diary");
+            leftBehind("muster-metadata");
         }
         writers.add(page);
         CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));

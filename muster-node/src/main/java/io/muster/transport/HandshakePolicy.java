@@ -26,7 +26,7 @@ public interface HandshakePolicy {
      * @param peer the key of the expected peer, or 0
      * @param theirs the peer's hello, or null if it has not arrived yet
      */
-    default HandshakeInfo passport(long peer, @Nullable Hello theirs) {
+    default HandshakeInfo info(long peer, @Nullable Hello theirs) {
         return HandshakeInfo.NONE;
     }
 

@@ -66,7 +66,7 @@ final class Handshakes {
                 timing.heartbeat().toMillis(),
                 timing.election().toMillis(),
                 me.schema(),
-                table.config.door().passport(expects.isEmpty() ? 0 : NodeKey.of(expects), theirs));
+                table.config.policy().info(expects.isEmpty() ? 0 : NodeKey.of(expects), theirs));
     }
 
     /** A hello, or the answer to ours. */
@@ -95,7 +95,7 @@ final class Handshakes {
 
     private void identify(Link link, @Nullable Dial dial, Hello theirs) {
         if (dial == null) {
-            table.config.door().asked(theirs);
+            table.config.policy().asked(theirs);
             link.send(HelloCodec.encode(own(Hello.PROBE, "", theirs), FrameKind.HELLO_OK));
             link.drain(DisconnectReason.IDENTIFIED, "probed by '" + theirs.nodeId() + "'");
         } else {
@@ -109,7 +109,7 @@ final class Handshakes {
     private void join(Link link, Hello theirs) {
         Peer peer = peers.get(theirs.key());
         if (peer == null) {
-            table.config.door().unknown(theirs);
+            table.config.policy().unknown(theirs);
             link.refuse(
                     DisconnectReason.UNKNOWN_MEMBER,
                     "node '" + theirs.nodeId() + "' is not among the peers of '"
@@ -123,7 +123,7 @@ final class Handshakes {
                             + table.config.node().nodeId() + "'; give every node its own id");
             return;
         }
-        HandshakePolicy.Refusal refusal = table.config.door().admit(theirs, peer.isOther(theirs.incarnation()));
+        HandshakePolicy.Refusal refusal = table.config.policy().admit(theirs, peer.isOther(theirs.incarnation()));
         if (refusal != null) {
             link.refuse(refusal.reason(), refusal.text());
             return;

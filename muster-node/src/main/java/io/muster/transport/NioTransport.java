@@ -400,7 +400,7 @@ public final class NioTransport implements Transport {
                 long key = peer != null
                         ? peer.key()
                         : dial == null ? 0 : dial.address().key();
-                table.config.door().dismissed(reason, text.substring(LinkLog.SAYS.length()), key);
+                table.config.policy().dismissed(reason, text.substring(LinkLog.SAYS.length()), key);
             }
             if (peer != null && lane != null && peer.link(lane) == link) {
                 peer.link(lane, null);
@@ -416,7 +416,7 @@ public final class NioTransport implements Transport {
             }
             if (dial != null && dial.link == link) {
                 if (reason.lasting()) {
-                    table.config.door().refused(dial.address(), reason, text);
+                    table.config.policy().refused(dial.address(), reason, text);
                 }
                 dialler.failed(dial, reason);
             }

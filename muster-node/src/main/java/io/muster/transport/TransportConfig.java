@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the identity of this node
  * @param timing the timeouts
  * @param bounds the limits
- * @param door the policy that admits members
+ * @param policy the policy that admits members
  * @param security the credentials, or null for connections without TLS
  * @param authentication the tickets, or null
  */
@@ -22,7 +22,7 @@ public record TransportConfig(
         LocalNode node,
         LinkTiming timing,
         LinkBounds bounds,
-        HandshakePolicy door,
+        HandshakePolicy policy,
         @Nullable TransportSecurity security,
         @Nullable PeerAuthentication authentication) {
     /** Default of {@code muster.node.port}. */
@@ -43,9 +43,9 @@ public record TransportConfig(
             LocalNode node,
             LinkTiming timing,
             LinkBounds bounds,
-            HandshakePolicy door,
+            HandshakePolicy policy,
             @Nullable TransportSecurity security) {
-        this(host, port, node, timing, bounds, door, security, null);
+        this(host, port, node, timing, bounds, policy, security, null);
     }
 
     /** Creates a configuration without TLS that admits every member. */

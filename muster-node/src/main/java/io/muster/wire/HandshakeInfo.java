@@ -22,7 +22,7 @@ import java.util.Set;
  * @param yourData the directory id that it has recorded for the receiver, or 0; if both sides have recorded different
  *     ids for each other, they belong to different clusters
  * @param labels its current labels
- * @param lives the incarnations of earlier starts with that directory, newest first, as many as it remembers; a peer
+ * @param incarnations those of earlier starts with that directory, newest first, as many as it remembers; a peer
  *     that has met one can tell whether the data is still the same
  * @param commands the numbers of the commands that its build can apply (see
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
@@ -42,7 +42,7 @@ public record HandshakeInfo(
         boolean witness,
         long yourData,
         List<String> labels,
-        List<Long> lives,
+        List<Long> incarnations,
         Set<Integer> commands,
         boolean requests,
         long clockMillis) {
@@ -121,7 +121,7 @@ public record HandshakeInfo(
     public HandshakeInfo {
         members = List.copyOf(members);
         labels = List.copyOf(labels);
-        lives = List.copyOf(lives);
+        incarnations = List.copyOf(incarnations);
         commands = Set.copyOf(commands);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0

@@ -17,7 +17,7 @@ package io.muster.wire;
  * @param heartbeatMillis its heartbeat interval
  * @param electionMillis its election timeout
  * @param schema fingerprint of its commands, 0 if it has none to compare
- * @param passport the description of its data directory and role
+ * @param info the description of its data directory and role
  */
 public record Hello(
         int versionMin,
@@ -34,7 +34,7 @@ public record Hello(
         long heartbeatMillis,
         long electionMillis,
         long schema,
-        HandshakeInfo passport) {
+        HandshakeInfo info) {
     /** Lane of Raft messages. */
     public static final int CONTROL = 0;
     /** Lane of calls. */

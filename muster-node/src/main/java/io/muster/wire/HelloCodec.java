@@ -52,8 +52,8 @@ public final class HelloCodec {
 
     private static byte[] map(Hello hello) {
         Packer packer = new Packer();
-        boolean shown = !hello.passport().equals(HandshakeInfo.NONE);
-        packer.map(shown ? 21 + more(hello.passport()) : 14);
+        boolean shown = !hello.info().equals(HandshakeInfo.NONE);
+        packer.map(shown ? 21 + more(hello.info()) : 14);
         put(packer, "min", hello.versionMin());
         put(packer, "max", hello.versionMax());
         packer.string("cluster");
@@ -73,66 +73,66 @@ public final class HelloCodec {
         put(packer, "election", hello.electionMillis());
         put(packer, "schema", hello.schema());
         if (shown) {
-            put(packer, hello.passport());
+            put(packer, hello.info());
         }
         packer.end();
         return packer.toByteArray();
     }
 
     /** Counts the optional keys that have a value. */
-    private static int more(HandshakeInfo passport) {
-        return (passport.namedAt() > 0 ? 1 : 0)
-                + (passport.voters() > 0 ? 1 : 0)
-                + (passport.witness() ? 1 : 0)
-                + (passport.requests() ? 1 : 0)
-                + (passport.clockMillis() > 0 ? 1 : 0)
-                + (passport.yourData() != 0 ? 1 : 0)
-                + (passport.labels().isEmpty() ? 0 : 1)
-                + (passport.lives().isEmpty() ? 0 : 1)
-                + (passport.commands().isEmpty() ? 0 : 1);
+    private static int more(HandshakeInfo info) {
+        return (info.namedAt() > 0 ? 1 : 0)
+                + (info.voters() > 0 ? 1 : 0)
+                + (info.witness() ? 1 : 0)
+                + (info.requests() ? 1 : 0)
+                + (info.clockMillis() > 0 ? 1 : 0)
+                + (info.yourData() != 0 ? 1 : 0)
+                + (info.labels().isEmpty() ? 0 : 1)
+                + (info.incarnations().isEmpty() ? 0 : 1)
+                + (info.commands().isEmpty() ? 0 : 1);
     }
 
-    private static void put(Packer packer, HandshakeInfo passport) {
-        put(packer, "data", passport.data());
-        put(packer, "starts", passport.starts());
-        put(packer, "at", passport.address());
-        put(packer, "leads", passport.leads());
-        put(packer, "wish", passport.wish().code());
-        if (passport.namedAt() > 0) {
-            put(packer, "named", passport.namedAt());
+    private static void put(Packer packer, HandshakeInfo info) {
+        put(packer, "data", info.data());
+        put(packer, "starts", info.starts());
+        put(packer, "at", info.address());
+        put(packer, "leads", info.leads());
+        put(packer, "wish", info.wish().code());
+        if (info.namedAt() > 0) {
+            put(packer, "named", info.namedAt());
         }
-        put(packer, "knows", passport.knowsYou() ? 1 : 0);
-        put(packer, "members", passport.members());
-        if (passport.voters() > 0) {
-            put(packer, "voters", passport.voters());
+        put(packer, "knows", info.knowsYou() ? 1 : 0);
+        put(packer, "members", info.members());
+        if (info.voters() > 0) {
+            put(packer, "voters", info.voters());
         }
-        if (passport.witness()) {
+        if (info.witness()) {
             put(packer, "witness", 1);
         }
-        if (passport.yourData() != 0) {
-            put(packer, "yours", passport.yourData());
+        if (info.yourData() != 0) {
+            put(packer, "yours", info.yourData());
         }
-        if (!passport.labels().isEmpty()) {
-            put(packer, "labels", passport.labels());
+        if (!info.labels().isEmpty()) {
+            put(packer, "labels", info.labels());
         }
-        if (!passport.lives().isEmpty()) {
+        if (!info.incarnations().isEmpty()) {
             packer.string("lives");
-            packer.array(passport.lives().size());
-            passport.lives().forEach(packer::integer);
+            packer.array(info.incarnations().size());
+            info.incarnations().forEach(packer::integer);
             packer.end();
         }
-        if (!passport.commands().isEmpty()) {
+        if (!info.commands().isEmpty()) {
             ByteBuffer numbers =
-                    ByteBuffer.allocate(Integer.BYTES * passport.commands().size());
-            passport.commands().stream().sorted().forEach(numbers::putInt);
+                    ByteBuffer.allocate(Integer.BYTES * info.commands().size());
+            info.commands().stream().sorted().forEach(numbers::putInt);
             packer.string("commands");
             packer.binary(numbers.array());
         }
-        if (passport.requests()) {
+        if (info.requests()) {
             put(packer, "requests", 1);
         }
-        if (passport.clockMillis() > 0) {
-            put(packer, "clock", passport.clockMillis());
+        if (info.clockMillis() > 0) {
+            put(packer, "clock", info.clockMillis());
         }
     }
 
@@ -259,11 +259,11 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("beat", 0L),
                 (long) fields.getOrDefault("election", 0L),
                 (long) fields.getOrDefault("schema", 0L),
-                passport(fields));
+                info(fields));
     }
 
     @SuppressWarnings("unchecked") // fields() has put nothing else under these keys
-    private static HandshakeInfo passport(Map<String, Object> fields) {
+    private static HandshakeInfo info(Map<String, Object> fields) {
         return new HandshakeInfo(
                 (long) fields.getOrDefault("data", 0L),
                 (long) fields.getOrDefault("starts", 0L),

@@ -22,8 +22,8 @@ public final class MailboxRaces {
         }
     }
 
-    private static Mailbox<Letter> mailbox(WakeSignal bell) {
-        return new Mailbox<>(Letter.class, 4, bell);
+    private static Mailbox<Letter> mailbox(WakeSignal signal) {
+        return new Mailbox<>(Letter.class, 4, signal);
     }
 
     /** How often each letter has been handed out; less than never if the second one came first. */
@@ -37,9 +37,9 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public EachLetterOnce() {
-            WakeSignal bell = new WakeSignal();
-            bell.wakeBy(() -> {});
-            mailbox = mailbox(bell);
+            WakeSignal signal = new WakeSignal();
+            signal.wakeBy(() -> {});
+            mailbox = mailbox(signal);
         }
 
         private void take(Letter letter) {
@@ -78,9 +78,9 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public TwoSenders() {
-            WakeSignal bell = new WakeSignal();
-            bell.wakeBy(() -> {});
-            mailbox = mailbox(bell);
+            WakeSignal signal = new WakeSignal();
+            signal.wakeBy(() -> {});
+            mailbox = mailbox(signal);
         }
 
         /** Sends one. */
@@ -117,9 +117,9 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public TheEnd() {
-            WakeSignal bell = new WakeSignal();
-            bell.wakeBy(() -> {});
-            mailbox = mailbox(bell);
+            WakeSignal signal = new WakeSignal();
+            signal.wakeBy(() -> {});
+            mailbox = mailbox(signal);
         }
 
         /** Sends one. */
@@ -143,19 +143,19 @@ public final class MailboxRaces {
     @Outcome(id = "true, false", expect = Expect.FORBIDDEN, desc = "it sleeps beside its work")
     @State
     public static class SleepingOwner {
-        private final WakeSignal bell = new WakeSignal();
-        private final Mailbox<Letter> mailbox = mailbox(bell);
+        private final WakeSignal signal = new WakeSignal();
+        private final Mailbox<Letter> mailbox = mailbox(signal);
         private boolean woken;
 
         /** Notes when it is woken. */
         public SleepingOwner() {
-            bell.wakeBy(() -> woken = true);
+            signal.wakeBy(() -> woken = true);
         }
 
         /** Says that it sleeps, and looks once more. */
         @Actor
         public void owner(ZZ_Result result) {
-            bell.sleep();
+            signal.sleep();
             result.r1 = mailbox.isEmpty();
         }
 
@@ -165,7 +165,7 @@ public final class MailboxRaces {
             mailbox.offer(new Letter(0));
         }
 
-        /** Looks whether somebody has rung. */
+        /** Records whether a producer has signaled. */
         @Arbiter
         public void judge(ZZ_Result result) {
             result.r2 = woken;

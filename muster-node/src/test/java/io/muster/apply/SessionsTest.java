@@ -138,7 +138,7 @@ class SessionsTest {
         assertEquals(
                 Applied.Kind.SESSION_UNKNOWN, journal.open(7, 10 * MINUTE, 0).kind(), "a late repetition of OPEN");
         assertEquals(Applied.Kind.SESSION_UNKNOWN, journal.write(7, 1, "add").kind());
-        assertEquals(Applied.Kind.SESSION_OPENED, journal.open(9).kind(), "whoever knows that it went");
+        assertEquals(Applied.Kind.SESSION_OPENED, journal.open(9).kind(), "a new session can be opened");
         assertEquals(1, journal.reached.stream().filter("add"::equals).count());
     }
 

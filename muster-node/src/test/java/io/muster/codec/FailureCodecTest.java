@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checks that registered exceptions keep their type, and that others keep their name and message. */
-@SuppressWarnings({"serial", "ReturnValueIgnored"
-}) // the tests only provoke exceptions, and never serialize them
+@SuppressWarnings({"serial", "ReturnValueIgnored"}) // the tests only provoke exceptions, and never serialize them
 class FailureCodecTest {
     private static FailureCodec codec(Class<?>... declared) {
         return new Codecs(List.of()).failures(List.of(declared), "Stock.reserve");

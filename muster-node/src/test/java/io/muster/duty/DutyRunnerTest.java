@@ -24,8 +24,8 @@ class DutyRunnerTest {
 
     /** Runs the tasks in its mailbox. */
     private static final class Clerk implements Duty {
-        final WakeSignal bell = new WakeSignal();
-        final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, bell);
+        final WakeSignal signal = new WakeSignal();
+        final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, signal);
         final CountDownLatch closed = new CountDownLatch(1);
         volatile boolean rested;
         volatile long stalled = Long.MAX_VALUE;
@@ -49,7 +49,7 @@ class DutyRunnerTest {
         @Override
         public void idle(long nowNanos) {
             rested = true;
-            bell.park(mailbox, LONG);
+            signal.park(mailbox, LONG);
         }
 
         @Override
@@ -60,7 +60,7 @@ class DutyRunnerTest {
 
     private final Clerk clerk = new Clerk();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final DutyRunner runner = new DutyRunner(clerk, clerk.bell, failure::complete);
+    private final DutyRunner runner = new DutyRunner(clerk, clerk.signal, failure::complete);
 
     @Test
     void wakesForWorkAndStopsWhileItSleeps() throws Exception {

@@ -42,9 +42,9 @@ class MailboxRaceTest {
         private final Mailbox<Letter> mailbox;
 
         Sound(int capacity) {
-            WakeSignal bell = new WakeSignal();
-            bell.wakeBy(() -> {});
-            mailbox = new Mailbox<>(Letter.class, capacity, bell);
+            WakeSignal signal = new WakeSignal();
+            signal.wakeBy(() -> {});
+            mailbox = new Mailbox<>(Letter.class, capacity, signal);
         }
 
         @Override

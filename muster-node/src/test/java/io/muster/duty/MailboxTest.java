@@ -21,11 +21,11 @@ class MailboxTest {
         }
     }
 
-    private final WakeSignal bell = new WakeSignal();
+    private final WakeSignal signal = new WakeSignal();
 
     @Test
     void drainsInTheOrderOfOffers() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, bell);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, signal);
         for (int i = 0; i < 5; i++) {
             assertTrue(mailbox.offer(new Letter(0, i)));
         }
@@ -39,7 +39,7 @@ class MailboxTest {
     /** Guards against: calls that a failing loop has already drained are never answered. */
     @Test
     void closeDeliversTheItemsThatAFailedDrainSkipped() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, bell);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, signal);
         for (int i = 0; i < 3; i++) {
             mailbox.offer(new Letter(0, i));
         }
@@ -57,9 +57,9 @@ class MailboxTest {
     @Test
     void aQuietOfferDoesNotWakeTheConsumerUntilSignaled() {
         int[] woken = new int[1];
-        bell.wakeBy(() -> woken[0]++);
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, bell);
-        bell.sleep();
+        signal.wakeBy(() -> woken[0]++);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, signal);
+        signal.sleep();
         assertTrue(mailbox.leave(new Letter(0, 0)));
         assertEquals(0, woken[0]);
         assertFalse(mailbox.isEmpty(), "the last look before the sleep finds it");
@@ -72,7 +72,7 @@ class MailboxTest {
 
     @Test
     void refusesWhenFullAndTakesAgainAfterDraining() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, bell);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, signal);
         assertTrue(mailbox.offer(new Letter(0, 0)));
         assertTrue(mailbox.offer(new Letter(0, 1)));
         assertFalse(mailbox.offer(new Letter(0, 2)));
@@ -82,7 +82,7 @@ class MailboxTest {
 
     @Test
     void anItemMayBeOfferedAgainWhileItIsDrained() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, bell);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, signal);
         mailbox.offer(new Letter(0, 0));
         mailbox.offer(new Letter(0, 1));
         assertEquals(2, mailbox.drain(mailbox::offer));
@@ -93,7 +93,7 @@ class MailboxTest {
 
     @Test
     void closeDeliversPendingItemsAndRejectsNewOnes() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, bell);
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, signal);
         mailbox.offer(new Letter(0, 7));
         List<Integer> left = new ArrayList<>();
         mailbox.close(letter -> left.add(letter.number));
@@ -109,8 +109,8 @@ class MailboxTest {
     void manySendersLoseNothingAndKeepTheirOwnOrder() throws InterruptedException {
         int senders = 4;
         int each = 20_000;
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 64, bell);
-        bell.ownedBy(Thread.currentThread());
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 64, signal);
+        signal.ownedBy(Thread.currentThread());
         List<Thread> threads = new ArrayList<>();
         for (int sender = 0; sender < senders; sender++) {
             int id = sender;
@@ -128,7 +128,7 @@ class MailboxTest {
         while (got < senders * each) {
             got += mailbox.drain(letter -> assertEquals(next[letter.sender]++, letter.number));
             if (got < senders * each) {
-                bell.park(mailbox, 10_000_000_000L);
+                signal.park(mailbox, 10_000_000_000L);
             }
         }
         for (Thread thread : threads) {

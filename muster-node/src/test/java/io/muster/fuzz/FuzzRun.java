@@ -42,7 +42,8 @@ class FuzzRun {
         List<String> corpora =
                 List.of(found.toString(), seeds.toString(), target.directory().toString());
         int broken = run(target, work, "-max_total_time=" + 60 * MINUTES, corpora);
-        assertEquals(0, broken, () -> "see the output, and the input in " + work + ": mend it, and keep the input");
+        assertEquals(
+                0, broken, () -> "see the output, and the input in " + work + ": fix the fault, and keep the input");
         List<String> merged = new ArrayList<>(List.of(minimal.toString()));
         merged.addAll(corpora);
         assertEquals(0, run(target, work, "-merge=1", merged), "minimising");

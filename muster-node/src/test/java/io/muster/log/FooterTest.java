@@ -239,10 +239,10 @@ final class FooterTest {
             CrashDevice disk = new CrashDevice();
             int[] acknowledged = {0};
             disk.crashAfter(at);
-            crashed = crashes(() -> live(disk, acknowledged, 40));
+            crashed = crashes(() -> run(disk, acknowledged, 40));
             disk.restart(new SplittableRandom(at), at % 9);
             disk.crashAfter(1 + at % 23);
-            crashes(() -> live(disk, acknowledged, 0));
+            crashes(() -> run(disk, acknowledged, 0));
             disk.restart(new SplittableRandom(at), at % 9);
             trusted += (int) disk.list("log").stream()
                     .filter(name -> name.endsWith(".seg") && hasFooter(disk, "log/" + name))
@@ -255,16 +255,16 @@ final class FooterTest {
         assertTrue(trusted > 50, "only " + trusted);
     }
 
-    private static boolean crashes(Runnable life) {
+    private static boolean crashes(Runnable operations) {
         try {
-            life.run();
+            operations.run();
             return false;
         } catch (CrashDevice.Crash e) {
             return true;
         }
     }
 
-    private static void live(CrashDevice disk, int[] acknowledged, int units) {
+    private static void run(CrashDevice disk, int[] acknowledged, int units) {
         SegmentedLog log = Logs.open(disk);
         for (int i = 1; i <= units; i++) {
             log.write(List.of(
@@ -339,7 +339,7 @@ final class FooterTest {
         int footers = 0;
         for (int seed = 0; seed < 60; seed++) {
             CrashDevice disk = new CrashDevice();
-            LogModel model = randomLife(disk, new SplittableRandom(seed));
+            LogModel model = randomHistory(disk, new SplittableRandom(seed));
             SegmentedLog plain = Logs.open(withoutFooters(disk));
             footers += (int) disk.list("log").stream()
                     .filter(name -> hasFooter(disk, "log/" + name))
@@ -361,7 +361,7 @@ final class FooterTest {
         assertTrue(footers > 200, "only " + footers);
     }
 
-    private static LogModel randomLife(CrashDevice disk, SplittableRandom random) {
+    private static LogModel randomHistory(CrashDevice disk, SplittableRandom random) {
         LogModel model = new LogModel();
         SegmentedLog log = Logs.open(disk);
         for (int i = 1; i <= 250; i++) {

@@ -31,7 +31,7 @@ final class LogFailureTest {
         });
     }
 
-    private void mend() {
+    private void clearFault() {
         device.failWith((op, name) -> {});
     }
 
@@ -60,7 +60,7 @@ final class LogFailureTest {
         LogFailedException first = assertThrows(LogFailedException.class, log::force);
         assertEquals(SEGMENT, first.file());
         assertEquals(SegmentHeader.BYTES + 1024 + 1024, first.offset());
-        mend();
+        clearFault();
         device.trace.clear();
         isPoisoned(log, first);
         log.close();
@@ -80,7 +80,7 @@ final class LogFailureTest {
         fail(Op.WRITE, SEGMENT);
         LogFailedException first = assertThrows(LogFailedException.class, () -> log.write(List.of(append(1, 2))));
         assertEquals(SEGMENT, first.file());
-        mend();
+        clearFault();
         isPoisoned(log, first);
     }
 
@@ -94,7 +94,7 @@ final class LogFailureTest {
         fail(Op.WRITE, "log/0000000000000002-");
         assertThrows(UncheckedIOException.class, log::prepare);
         assertEquals(List.of("0000000000000001.seg"), device.list("log"), "the space is given back");
-        mend();
+        clearFault();
         log.prepare();
         assertEquals(2, device.list("log").size());
     }
@@ -106,7 +106,7 @@ final class LogFailureTest {
         fail(Op.WRITE, "log/0000000000000002-");
         assertThrows(UncheckedIOException.class, log::prepare);
         assertThrows(UncheckedIOException.class, log::prepare);
-        mend();
+        clearFault();
         log.prepare();
         List<String> created = device.trace.stream()
                 .filter(event -> event.startsWith("CREATE log/0000000000000002-"))
@@ -181,7 +181,7 @@ final class LogFailureTest {
         room.set(1);
         log.forget(kept);
         log.force();
-        mend();
+        clearFault();
         assertEquals(log.groups(), Logs.open(device).groups());
         assertFalse(log.groups().contains(kept));
     }
@@ -206,7 +206,7 @@ final class LogFailureTest {
         log.force();
         assertTrue(waits > 1, waits + " times the disk was full");
         assertEquals(Logs.entries(1, 1000, 1, 100), log.read(1, 1, 1000, Long.MAX_VALUE));
-        mend();
+        clearFault();
         SegmentedLog again = Logs.open(device);
         assertEquals(Logs.entries(1, 1000, 1, 100), again.read(1, 1, 1000, Long.MAX_VALUE));
         assertEquals(7, again.restored(1).hardState().term());
@@ -217,7 +217,7 @@ final class LogFailureTest {
         SegmentedLog log = Logs.open(device);
         fail(Op.FORCE, "log/0000000000000002-");
         LogFailedException first = assertThrows(LogFailedException.class, log::prepare);
-        mend();
+        clearFault();
         isPoisoned(log, first);
     }
 
@@ -227,7 +227,7 @@ final class LogFailureTest {
         SegmentedLog log = Logs.open(device);
         fail(Op.FORCE_DIRECTORY, "log");
         LogFailedException first = assertThrows(LogFailedException.class, log::prepare);
-        mend();
+        clearFault();
         isPoisoned(log, first);
     }
 
@@ -283,7 +283,7 @@ final class LogFailureTest {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, SEGMENT);
         assertThrows(LogFailedException.class, () -> log.write(List.of(append(1, 2))));
-        mend();
+        clearFault();
         log.close();
         IdentityFile identity = IdentityFile.openOrCreate(device, Logs.OWNER, 512, new SplittableRandom(1), Logs.CLOCK);
         assertFalse(identity.identity().cleanStop());

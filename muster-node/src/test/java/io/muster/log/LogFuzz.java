@@ -192,9 +192,9 @@ public final class LogFuzz {
     private static byte[] forgedFooter(int at) {
         byte block = (byte) (SegmentHeader.limit(LogOptions.SEGMENT_BYTES_MIN) / 512);
         byte write = (byte) LogSpoiler.Edit.WRITE.code();
-        byte mend = (byte) LogSpoiler.Edit.MEND.code();
+        byte reseal = (byte) LogSpoiler.Edit.RESEAL.code();
         return new byte[] {
-            (byte) (IMAGES.size() - 1), write, 0, block, (byte) (at / 2), 4, 0, 0, 0, 7, mend, 0, block, 0
+            (byte) (IMAGES.size() - 1), write, 0, block, (byte) (at / 2), 4, 0, 0, 0, 7, reseal, 0, block, 0
         };
     }
 
@@ -203,7 +203,7 @@ public final class LogFuzz {
         // Edit the third batch, which is the first after the link and the checkpoint.
         bytes.addAll(List.of(edit.code(), file + 1, 10, 70, 5, 1, 2, 3, 4, 5));
         if (edit == LogSpoiler.Edit.WRITE) {
-            bytes.addAll(List.of(LogSpoiler.Edit.MEND.code(), file + 1, 10, 0));
+            bytes.addAll(List.of(LogSpoiler.Edit.RESEAL.code(), file + 1, 10, 0));
         }
         byte[] seed = new byte[bytes.size()];
         for (int i = 0; i < seed.length; i++) {

@@ -31,9 +31,9 @@ final class LogSpoiler {
         /** The file is copied to another name. */
         DUPLICATE,
         /** Checksums of a batch, its records and all that follow are computed anew, or that of a footer: forgery. */
-        MEND,
+        RESEAL,
         /** Checksums of the header of the file are computed anew: forgery. */
-        MEND_HEADER;
+        RESEAL_HEADER;
 
         /** Returns the number in stored inputs. Add new edits at the end, so that it stays the same. */
         int code() {
@@ -77,8 +77,8 @@ final class LogSpoiler {
             case CUT -> device.files.put(name, Arrays.copyOf(bytes, Math.min(at, bytes.length)));
             case LOSE -> device.files.remove(name);
             case DUPLICATE -> device.files.putIfAbsent(SegmentFiles.nameOf(input.u8()), bytes.clone());
-            case MEND -> mend(bytes, at / BLOCK * BLOCK, name);
-            case MEND_HEADER -> mendHeader(bytes, name);
+            case RESEAL -> reseal(bytes, at / BLOCK * BLOCK, name);
+            case RESEAL_HEADER -> resealHeader(bytes, name);
         }
     }
 
@@ -101,7 +101,7 @@ final class LogSpoiler {
         }
     }
 
-    private void mendHeader(byte[] file, String name) {
+    private void resealHeader(byte[] file, String name) {
         forged = true;
         ByteBuffer bytes = ByteBuffer.wrap(file);
         boolean identity = name.equals(IdentityFile.NAME);
@@ -113,12 +113,12 @@ final class LogSpoiler {
     }
 
     /** Recomputes the checksums of a batch and its successors, and corrects their salt, segment and position. */
-    private void mend(byte[] file, int from, String name) {
+    private void reseal(byte[] file, int from, String name) {
         forged = true;
         ByteBuffer bytes = ByteBuffer.wrap(file);
         SegmentHeader header = headerOrNull(bytes, name);
         if (header != null && from == header.limit()) {
-            mendFooter(bytes, from);
+            resealFooter(bytes, from);
             return;
         }
         int at = from;
@@ -130,7 +130,7 @@ final class LogSpoiler {
             }
             bytes.putLong(at + 8, header.salt()).putLong(at + 16, header.segmentSeq());
             bytes.putInt(at + 40, at / header.blockBytes());
-            mendRecords(bytes, at + Batch.HEADER, payload);
+            resealRecords(bytes, at + Batch.HEADER, payload);
             bytes.putInt(at + 48, RecordFormat.crc(bytes, at + Batch.HEADER, payload));
             if (previous != 0) {
                 bytes.putInt(at + 56, previous);
@@ -141,7 +141,7 @@ final class LogSpoiler {
         }
     }
 
-    private static void mendFooter(ByteBuffer bytes, int at) {
+    private static void resealFooter(ByteBuffer bytes, int at) {
         int length = bytes.limit() < at + Footer.HEADER ? 0 : bytes.getInt(at + 40);
         if (length >= Footer.HEADER && length <= bytes.limit() - at) {
             bytes.putInt(at + 4, RecordFormat.crc(bytes, at + 8, length - 8));
@@ -156,7 +156,7 @@ final class LogSpoiler {
         }
     }
 
-    private static void mendRecords(ByteBuffer bytes, int from, int payload) {
+    private static void resealRecords(ByteBuffer bytes, int from, int payload) {
         int at = from;
         while (at + RecordFormat.HEADER <= from + payload) {
             int length = bytes.getInt(at + 4);

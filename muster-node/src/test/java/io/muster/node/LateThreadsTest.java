@@ -122,7 +122,7 @@ class LateThreadsTest extends WithCluster {
         RunningNode node = start(new NodeEnvironment() {
             @Override
             public void run(String name, Runnable task) {
-                if (name.equals("muster-diary")) {
+                if (name.equals("muster-metadata")) {
                     page.complete(task);
                 } else {
                     REAL.run(name, task);
@@ -146,7 +146,7 @@ class LateThreadsTest extends WithCluster {
         RunningNode node = start(new NodeEnvironment() {
             @Override
             public void run(String name, Runnable task) {
-                if (!name.equals("muster-diary") || !page.complete(task)) {
+                if (!name.equals("muster-metadata") || !page.complete(task)) {
                     REAL.run(name, task);
                 }
             }

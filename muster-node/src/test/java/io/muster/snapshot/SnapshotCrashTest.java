@@ -26,18 +26,18 @@ class SnapshotCrashTest {
     private final SplittableRandom random = new SplittableRandom(7);
 
     /** The operations on the store before a crash. */
-    private interface Life {
+    private interface Operations {
         /** Returns after the last operation, or throws {@link CrashDevice.Crash}. */
-        void live(SnapshotStore store);
+        void run(SnapshotStore store);
     }
 
     /** Returns false if the operations finished before the crash. */
-    private boolean crashes(CrashDevice disk, int operation, int keepOf8, Life life) {
+    private boolean crashes(CrashDevice disk, int operation, int keepOf8, Operations operations) {
         SnapshotStore store = Snapshots.open(disk);
         disk.crashAfter(operation);
         boolean crashed = false;
         try {
-            life.live(store);
+            operations.run(store);
         } catch (CrashDevice.Crash e) {
             crashed = true;
         }

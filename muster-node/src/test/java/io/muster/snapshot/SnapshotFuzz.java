@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
 public final class SnapshotFuzz {
     private static final String NAME = "snap/00000001-000000000000000a-0000000000000001";
     private static final SnapshotMark MARK = Snapshots.mark(10);
-    private static final int MENDED = 1;
+    private static final int RESEALED = 1;
     private static final int PART = 2;
     private static final byte[] WHOLE = Snapshots.content(1, 3 * Snapshots.CHUNK + 9);
 
@@ -42,8 +42,8 @@ public final class SnapshotFuzz {
         Bytes bytes = new Bytes(input);
         int flags = bytes.u8();
         byte[] file = bytes.rest();
-        if ((flags & MENDED) != 0) {
-            SnapshotSpoiler.mend(file);
+        if ((flags & RESEALED) != 0) {
+            SnapshotSpoiler.reseal(file);
         }
         Allocation.bounded(file.length, () -> {
             if ((flags & PART) == 0) {
@@ -84,7 +84,7 @@ public final class SnapshotFuzz {
         plain[14] = 0;
         plain[15] = 0;
         if (!Arrays.equals(file, plain)) {
-            SnapshotSpoiler.mend(plain);
+            SnapshotSpoiler.reseal(plain);
         }
         return plain;
     }
@@ -127,7 +127,7 @@ public final class SnapshotFuzz {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         for (int bytes : List.of(0, 1, Snapshots.CHUNK, 2 * Snapshots.CHUNK + 5)) {
             byte[] file = rewritten(chunks(), MARK, Arrays.copyOf(WHOLE, bytes));
-            for (int flags = 0; flags <= (MENDED | PART); flags++) {
+            for (int flags = 0; flags <= (RESEALED | PART); flags++) {
                 seeds.put("content-" + bytes + "-" + flags, seed(flags, file, file.length));
                 seeds.put("cut-" + bytes + "-" + flags, seed(flags, file, file.length - 30));
             }

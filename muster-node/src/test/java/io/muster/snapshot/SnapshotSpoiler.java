@@ -10,7 +10,7 @@ final class SnapshotSpoiler {
     private SnapshotSpoiler() {}
 
     /** Recomputes all checksums except that of the whole content. */
-    static void mend(byte[] file) {
+    static void reseal(byte[] file) {
         int end = file.length - SnapshotHeader.TRAILER;
         if (end < FIXED) {
             return;

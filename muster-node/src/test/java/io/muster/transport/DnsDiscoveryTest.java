@@ -52,7 +52,7 @@ class DnsDiscoveryTest {
                 "identified 127.0.0.3:" + port + " n3");
         wired.until(
                 () -> n1.facts.containsAll(all) && n2.facts.containsAll(all) && n3.facts.containsAll(all),
-                "everybody knows everybody");
+                "all nodes know each other");
         assertEquals(all, new HashSet<>(n1.facts));
         List<PeerAddress> named = List.of(
                 PeerAddress.of("n1", "127.0.0.1", port),

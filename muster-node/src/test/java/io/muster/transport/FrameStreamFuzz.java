@@ -45,11 +45,11 @@ public final class FrameStreamFuzz {
      */
     public static void fuzzerTestOneInput(byte[] input) {
         Bytes bytes = new Bytes(input);
-        boolean mended = (bytes.u8() & 1) != 0;
+        boolean resealed = (bytes.u8() & 1) != 0;
         int seed = bytes.u16();
         byte[] stream = bytes.rest();
-        if (mended) {
-            mend(stream);
+        if (resealed) {
+            reseal(stream);
         }
         Allocation.bounded(stream.length, () -> {
             List<Object> whole = received(stream, new SplittableRandom(0), Integer.MAX_VALUE);
@@ -122,7 +122,7 @@ public final class FrameStreamFuzz {
     }
 
     /** Recomputes the checksums of all frames that their lengths delimit. */
-    private static void mend(byte[] stream) {
+    private static void reseal(byte[] stream) {
         ByteBuffer all = ByteBuffer.wrap(stream);
         int at = WireVersion.MAGIC_BYTES;
         while (at + 7 <= stream.length) {
@@ -132,7 +132,7 @@ public final class FrameStreamFuzz {
             }
             byte[] frame = new byte[length + Integer.BYTES];
             all.get(at, frame);
-            Samples.mend(frame);
+            Samples.reseal(frame);
             all.put(at, frame);
             at += frame.length;
         }

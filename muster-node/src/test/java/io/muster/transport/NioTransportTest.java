@@ -283,13 +283,13 @@ class NioTransportTest {
                 Stranger oldBulk = Stranger.join(n1, Stranger.hello("n2", Hello.BULK, 1))) {
             wired.until(() -> n1.facts.size() == 2, "both lanes up");
             old.say(new Message.ReadIndex(1, n2, n1.key(), 1, 1));
-            wired.until(() -> n1.messages.size() == 1, "the old life heard");
+            wired.until(() -> n1.messages.size() == 1, "the old incarnation heard");
             try (Stranger reborn = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 2))) {
-                wired.until(() -> reborn.heard(FrameKind.HELLO_OK), "the new life connected");
+                wired.until(() -> reborn.heard(FrameKind.HELLO_OK), "the new incarnation connected");
                 old.say(new Message.ReadIndex(1, n2, n1.key(), 1, 2));
                 reborn.say(new Message.ReadIndex(1, n2, n1.key(), 1, 3));
-                wired.until(() -> n1.messages.size() == 2, "the new life heard");
-                wired.until(() -> old.isEnded() && oldBulk.isEnded(), "the old life closed");
+                wired.until(() -> n1.messages.size() == 2, "the new incarnation heard");
+                wired.until(() -> old.isEnded() && oldBulk.isEnded(), "the old incarnation closed");
                 assertEquals(new Message.ReadIndex(1, n2, n1.key(), 1, 3), n1.messages.getLast());
                 assertEquals(
                         List.of("disconnected n2 REPLACED", "calls disconnected n2 REPLACED", "connected n2"),

@@ -201,12 +201,12 @@ class FrameCodecTest {
         for (long wrong : new long[] {total - 1, 0, 1L << 62, -1}) {
             byte[] frame = good.clone();
             ByteBuffer.wrap(frame).putLong(33, wrong);
-            Samples.mend(frame);
+            Samples.reseal(frame);
             assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(frame));
         }
         byte[] gone = good.clone();
         gone[31] = 0; // The status says not found, but the frame has a chunk.
-        Samples.mend(gone);
+        Samples.reseal(gone);
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(gone));
     }
 
@@ -219,7 +219,7 @@ class FrameCodecTest {
         ByteBuffer.wrap(longer)
                 .putInt(0, longer.length - 4)
                 .putInt(FrameKind.SNAPSHOT_PIECE.headerBytes() - 4, largest.size() + 1);
-        Samples.mend(longer);
+        Samples.reseal(longer);
         assertReason(FrameException.Reason.TOO_LARGE, () -> Samples.decode(longer));
     }
 
@@ -228,7 +228,7 @@ class FrameCodecTest {
         for (int bytes : new int[] {0, -1, Call.SnapshotPiece.BYTES_MAX + 1}) {
             byte[] frame = Samples.frame("snapshot-ask");
             ByteBuffer.wrap(frame).putInt(58, bytes);
-            Samples.mend(frame);
+            Samples.reseal(frame);
             assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(frame));
         }
     }
@@ -237,7 +237,7 @@ class FrameCodecTest {
     void aPingWithAGroupIdIsRejected() {
         byte[] ping = Samples.frame("ping");
         ping[11] = 1; // the last byte of the group
-        Samples.mend(ping);
+        Samples.reseal(ping);
         FrameException refusal = assertThrows(FrameException.class, () -> Samples.decode(ping));
         assertEquals(FrameException.Reason.BAD_VALUE, refusal.reason());
     }

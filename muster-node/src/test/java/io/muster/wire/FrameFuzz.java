@@ -28,11 +28,11 @@ public final class FrameFuzz {
      */
     public static void fuzzerTestOneInput(byte[] input) {
         Bytes bytes = new Bytes(input);
-        boolean mended = (bytes.u8() & 1) != 0;
+        boolean resealed = (bytes.u8() & 1) != 0;
         byte[] frame = bytes.rest();
-        if (mended && frame.length >= 7) {
+        if (resealed && frame.length >= 7) {
             ByteBuffer.wrap(frame).putInt(0, frame.length - Integer.BYTES);
-            Samples.mend(frame);
+            Samples.reseal(frame);
         }
         Allocation.bounded(frame.length, () -> check(frame));
     }
@@ -93,7 +93,7 @@ public final class FrameFuzz {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         Samples.frames().forEach((name, frame) -> {
             seeds.put(name, flagged(0, frame));
-            seeds.put(name + "-mended", flagged(1, frame));
+            seeds.put(name + "-resealed", flagged(1, frame));
         });
         return seeds;
     }

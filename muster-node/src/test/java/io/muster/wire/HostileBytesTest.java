@@ -49,7 +49,7 @@ class HostileBytesTest {
             for (int n = random.nextInt(1, 4); n > 0; n--) {
                 frame[random.nextInt(4, frame.length)] = (byte) random.nextInt();
             }
-            Samples.mend(frame);
+            Samples.reseal(frame);
             try {
                 Samples.decode(frame);
             } catch (FrameException e) {
@@ -103,7 +103,7 @@ class HostileBytesTest {
     void theLargestHelloFitsItsFrame() {
         String name = "n".repeat(Hello.NAME_MAX);
         Greeting greeting = Greeting.of(name).clusterName(name).expects(name).incarnation(Long.MIN_VALUE);
-        HandshakeInfo passport = new HandshakeInfo(
+        HandshakeInfo info = new HandshakeInfo(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
                 name,
@@ -120,7 +120,7 @@ class HostileBytesTest {
                 IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
                 false,
                 0);
-        Hello hello = greeting.hello().with(passport);
+        Hello hello = greeting.hello().with(info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }
 

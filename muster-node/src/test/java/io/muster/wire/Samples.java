@@ -196,17 +196,31 @@ public final class Samples {
         return all;
     }
 
-    private static byte[] hello(long yourData, List<String> labels, List<Long> lives, Set<Integer> commands) {
+    private static byte[] hello(long yourData, List<String> labels, List<Long> incarnations, Set<Integer> commands) {
         HandshakeInfo.Wish none = HandshakeInfo.Wish.NOTHING;
         return hello(
                 FrameKind.HELLO,
                 new HandshakeInfo(
-                        9, 4, "h1:9993", 1, none, 0, false, List.of(), 0, false, yourData, labels, lives, commands,
-                        false, 0));
+                        9,
+                        4,
+                        "h1:9993",
+                        1,
+                        none,
+                        0,
+                        false,
+                        List.of(),
+                        0,
+                        false,
+                        yourData,
+                        labels,
+                        incarnations,
+                        commands,
+                        false,
+                        0));
     }
 
-    private static byte[] hello(FrameKind kind, HandshakeInfo passport) {
-        return HelloCodec.encode(HELLO.with(passport), kind).array();
+    private static byte[] hello(FrameKind kind, HandshakeInfo info) {
+        return HelloCodec.encode(HELLO.with(info), kind).array();
     }
 
     /** The frame of one name. */
@@ -234,7 +248,7 @@ public final class Samples {
     }
 
     /** Recomputes the checksums of a frame, except those of its records. */
-    public static void mend(byte[] frame) {
+    public static void reseal(byte[] frame) {
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         for (FrameKind kind : FrameKind.values()) {
             if (frame.length < kind.headerBytes() || frame[6] != (byte) kind.code()) {

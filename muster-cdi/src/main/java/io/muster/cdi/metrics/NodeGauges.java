@@ -43,7 +43,7 @@ public class NodeGauges {
     private final Cluster cluster;
     /** Several runtimes have several registries; where there is none to choose, nothing is registered. */
     private final Instance<MetricRegistry> registries;
-    /** Known from the beginning of the application on: some runtimes break if somebody asks for it earlier. */
+    /** Set at application start, because some runtimes fail if it is requested earlier. */
     private @Nullable MetricRegistry registry;
 
     private final Set<String> registered = new TreeSet<>();

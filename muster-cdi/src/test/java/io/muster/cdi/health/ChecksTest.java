@@ -312,7 +312,7 @@ class ChecksTest {
             assertEquals(0, cluster.glance().digest());
             assertEquals(before, Counted.READS.get());
             assertNotEquals(0, cluster.status().digest());
-            assertEquals(before + 1, Counted.READS.get(), "whoever asks for a digest gets one");
+            assertEquals(before + 1, Counted.READS.get(), "a digest is computed on request");
         }
     }
 

@@ -43,7 +43,7 @@ public final class FilterProbe {
         MultivaluedMap<String, Object> answer = new MultivaluedHashMap<>();
         filter.filter(
                 stub(ContainerRequestContext.class, (name, arguments) -> {
-                    // no cookie can be made without a REST runtime; whoever looks for one here would delete it
+                    // Cookies need a REST runtime. A filter that looked for one here would go on to delete it.
                     assertEquals("getProperty", name, "all that is asked of such a request");
                     return null;
                 }),

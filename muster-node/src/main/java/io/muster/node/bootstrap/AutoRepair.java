@@ -118,14 +118,14 @@ public final class AutoRepair implements StartupPhase {
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (who.cluster().equals(cluster)
-                && who.passport().knowsYou()
-                && !who.passport().wish().again()
+                && who.info().knowsYou()
+                && !who.info().wish().again()
                 && !who.nodeId().equals(config.node().id())) {
-            if (who.passport().voters() > 0) {
+            if (who.info().voters() > 0) {
                 well.add(who.nodeId());
-                voters = Math.max(voters, who.passport().voters());
+                voters = Math.max(voters, who.info().voters());
             }
-            told = who.passport().members().stream()
+            told = who.info().members().stream()
                     .flatMap(each -> Optional.ofNullable(PeerAddress.parse("", each)).stream())
                     .toList();
         }

@@ -36,7 +36,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
     }
 
     @Override
-    public HandshakeInfo passport(long peer, @Nullable Hello theirs) {
+    public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         HandshakeInfo.Wish wish = bootstraps ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
         int voters = bootstraps ? known : 0;
         return new HandshakeInfo(

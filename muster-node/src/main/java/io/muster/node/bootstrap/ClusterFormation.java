@@ -228,8 +228,8 @@ public final class ClusterFormation implements StartupPhase {
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (listed.contains(address)) {
-            boolean bootstraps = !who.passport().wish().joins();
-            int counts = bootstraps && !who.cluster().known() ? who.passport().voters() : 0;
+            boolean bootstraps = !who.info().wish().joins();
+            int counts = bootstraps && !who.cluster().known() ? who.info().voters() : 0;
             Answer before =
                     heard.put(address, new Answer(who.nodeId(), bootstraps, counts, RestoreOffer.of(who) != null, now));
             changedAt = before == null ? now : changedAt;
@@ -237,7 +237,7 @@ public final class ClusterFormation implements StartupPhase {
         if (who.cluster().known()) {
             knownSince = cluster.known() ? knownSince : now;
             cluster = who.cluster();
-            member |= who.passport().knowsYou();
+            member |= who.info().knowsYou();
         }
     }
 

@@ -24,7 +24,7 @@ record RestoreOffer(String sha256, Stage stage) {
 
     /** Returns the offer of a peer, or null if it has none. */
     static @Nullable RestoreOffer of(Hello peer) {
-        List<String> labels = peer.passport().labels();
+        List<String> labels = peer.info().labels();
         if (peer.cluster().known() || labels.size() < 3 || !labels.getFirst().equals(MARK)) {
             return null;
         }

@@ -127,11 +127,11 @@ final class Autopilot {
             HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
             boolean former = last != null && last.data() != shown;
             // That incarnation ended before the log recorded the next, so any later message is from a newer one.
-            boolean lives = node.silenceNanos(member.key()) <= now - comparedSince;
+            boolean alive = node.silenceNanos(member.key()) <= now - comparedSince;
             if (asks || former || !node.responsive(member.key())) {
                 // The member may have lost this directory too; its next one is rejected until the log records it.
                 pending = true;
-            } else if (lives) {
+            } else if (alive) {
                 boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
                 again(member, logged.withData(shown).witness(witness), due);
             } else {

@@ -168,18 +168,18 @@ public final class AddressBook {
         changed = true;
         Map<Long, MemberInfo> members = knownMembers.members();
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
-        if (members.isEmpty() ? who.passport().knowsYou() : members.containsKey(who.key())) {
+        if (members.isEmpty() ? who.info().knowsYou() : members.containsKey(who.key())) {
             if (told.contains(at)) {
                 // A working configured address takes precedence.
                 named.putIfAbsent(who.key(), address);
             } else {
                 named.put(who.key(), address);
             }
-        } else if (seeksLeader && who.passport().knowsYou() && newcomers.size() < TOLD_MAX) {
+        } else if (seeksLeader && who.info().knowsYou() && newcomers.size() < TOLD_MAX) {
             newcomers.put(who.key(), address);
         }
         if (seeksLeader || lacksAddresses()) {
-            for (String each : who.passport().members()) {
+            for (String each : who.info().members()) {
                 PeerAddress other = PeerAddress.parse("", each);
                 if (other != null && !bare.contains(other) && told.size() < TOLD_MAX) {
                     told.add(other);

@@ -24,7 +24,7 @@ enum AdmissionDecision {
      * @param durable whether this node stores its data
      */
     static AdmissionDecision of(Hello theirs, NodeMetadata own, boolean durable, LoggedMembership logs) {
-        HandshakeInfo shown = theirs.passport();
+        HandshakeInfo shown = theirs.info();
         long key = theirs.key();
         NodeMetadata.Met known = own.met().get(key);
         NodeMetadata.Met now = directoryOf(theirs);
@@ -33,7 +33,7 @@ enum AdmissionDecision {
             return KNOWN;
         }
         boolean same = known != null && known.data() == now.data();
-        if (known != null && same && known.contradiction(now, shown.lives(), "") != null) {
+        if (known != null && same && known.contradiction(now, shown.incarnations(), "") != null) {
             return ROLLED_BACK;
         }
         boolean strange = known == null ? logs.nameOthers(key, now.data()) : !same;
@@ -50,7 +50,7 @@ enum AdmissionDecision {
     }
 
     static NodeMetadata.Met directoryOf(Hello theirs) {
-        return new NodeMetadata.Met(theirs.passport().data(), theirs.passport().starts(), theirs.incarnation());
+        return new NodeMetadata.Met(theirs.info().data(), theirs.info().starts(), theirs.incarnation());
     }
 
     /**
@@ -59,10 +59,10 @@ enum AdmissionDecision {
      * cluster, or if one is a copy from before all others lost theirs.
      */
     private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
-        long yours = theirs.passport().yourData();
+        long yours = theirs.info().yourData();
         return yours != 0
                 && yours != own.data()
                 && !own.quarantined()
-                && !logs.nameAnywhere(theirs.key(), theirs.passport().data());
+                && !logs.nameAnywhere(theirs.key(), theirs.info().data());
     }
 }

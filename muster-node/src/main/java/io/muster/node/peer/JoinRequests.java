@@ -40,7 +40,7 @@ public final class JoinRequests {
 
     /** Records the request in a peer's handshake. */
     void put(Hello theirs, boolean lost, long now) {
-        HandshakeInfo shown = theirs.passport();
+        HandshakeInfo shown = theirs.info();
         if (claims.size() < MAX || claims.containsKey(theirs.key())) {
             Claim claim = new Claim(
                     theirs.nodeId(),

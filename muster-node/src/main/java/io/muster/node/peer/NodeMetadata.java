@@ -44,7 +44,7 @@ public record NodeMetadata(
     static final int INCARNATIONS_MAX = 32;
 
     /** A peer's directory id, start count and incarnation at its last handshake. */
-    public record Met(long data, long starts, long life) {
+    public record Met(long data, long starts, long incarnation) {
         /**
          * Returns why a directory with the same id must be an old or duplicate copy, or null if it is consistent. An
          * old copy can reach the same start count again, but not with the same incarnations.
@@ -54,7 +54,7 @@ public record NodeMetadata(
          */
         @Nullable
         String contradiction(Met now, List<Long> earlier, String metBy) {
-            if (life == now.life) {
+            if (incarnation == now.incarnation) {
                 return null;
             }
             if (starts == Long.MAX_VALUE) {
@@ -66,7 +66,7 @@ public record NodeMetadata(
             }
             // Older releases do not report earlier incarnations.
             long back = now.starts - starts - 1;
-            return back >= earlier.size() || earlier.get((int) back) == life
+            return back >= earlier.size() || earlier.get((int) back) == incarnation
                     ? null
                     : met + ", which this directory does not record";
         }
@@ -87,8 +87,8 @@ public record NodeMetadata(
     }
 
     /** Returns a copy that records another start. */
-    public NodeMetadata started(long life) {
-        List<Long> next = Stream.concat(Stream.of(life), incarnations.stream())
+    public NodeMetadata started(long incarnation) {
+        List<Long> next = Stream.concat(Stream.of(incarnation), incarnations.stream())
                 .limit(INCARNATIONS_MAX)
                 .toList();
         return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);

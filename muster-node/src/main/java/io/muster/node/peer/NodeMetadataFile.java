@@ -160,7 +160,7 @@ public final class NodeMetadataFile {
         metadata.met().forEach((key, peer) -> slot.putLong(key)
                 .putLong(peer.data())
                 .putLong(peer.starts())
-                .putLong(peer.life()));
+                .putLong(peer.incarnation()));
         slot.position(INCARNATIONS);
         metadata.incarnations().forEach(slot::putLong);
         slot.putInt(8, RecordFormat.crc(slot, CRC_FROM, SLOT - CRC_FROM));

@@ -74,7 +74,7 @@ public final class NodeMetadataWriter {
 
     private void write() {
         if (writing.compareAndSet(false, true)) {
-            environment.runFileTask("muster-diary", this::writeNewest);
+            environment.runFileTask("muster-metadata", this::writeNewest);
         }
     }
 

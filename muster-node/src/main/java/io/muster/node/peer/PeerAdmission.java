@@ -79,7 +79,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     @Override
-    public HandshakeInfo passport(long peer, @Nullable Hello theirs) {
+    public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         NodeMetadata own = metadata.now();
         boolean answers = theirs != null && theirs.lane() == Hello.PROBE;
         return new HandshakeInfo(
@@ -141,16 +141,16 @@ public final class PeerAdmission implements HandshakePolicy {
 
     @Override
     public @Nullable Refusal admit(Hello theirs, boolean present) {
-        if (theirs.passport().data() == 0) {
+        if (theirs.info().data() == 0) {
             return null;
         }
         Refusal refusal = judge(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // Other rejected peers are not recorded, because they may merely share a member's id.
-            peerRegistry.note(theirs.key(), theirs.passport());
+            peerRegistry.note(theirs.key(), theirs.info());
         }
         if (refusal == null) {
-            clockGuard.note(theirs.key(), theirs.passport().clockMillis());
+            clockGuard.note(theirs.key(), theirs.info().clockMillis());
         }
         return refusal;
     }
@@ -176,8 +176,7 @@ public final class PeerAdmission implements HandshakePolicy {
                         DisconnectReason.OLD_DATA,
                         "the data directory of '" + theirs.nodeId()
                                 + "' has gone back in time, or another process has a" + " copy of it: "
-                                + known.contradiction(
-                                        directory, theirs.passport().lives(), id));
+                                + known.contradiction(directory, theirs.info().incarnations(), id));
             }
             case OTHER_CLUSTER ->
                 new Refusal(
@@ -229,7 +228,7 @@ public final class PeerAdmission implements HandshakePolicy {
     @Override
     public void asked(Hello theirs) {
         unknown(theirs);
-        HandshakeInfo shown = theirs.passport();
+        HandshakeInfo shown = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
         // A removed node may rejoin only with an empty directory. A member's data loss is detected when it connects.
         boolean wants = shown.wish().joins() && !(member && shown.wish().anew());
@@ -258,7 +257,7 @@ public final class PeerAdmission implements HandshakePolicy {
     /** Handles an unknown peer. It may reveal that this single voter has lost its data and formed a second cluster. */
     @Override
     public void unknown(Hello theirs) {
-        boolean newer = theirs.passport().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
+        boolean newer = theirs.info().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
         if (!metadata.keeps() || !newer || !logs.isAlone(self)) {
             return;
         }
@@ -267,7 +266,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 "'" + theirs.nodeId() + "' is a member of this cluster, but this node's log lists no other member";
         String remedy = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
-        if (metadata.now().isDisproved(theirs.passport(), now - begunAt < JoinRequests.LASTS_NANOS)) {
+        if (metadata.now().isDisproved(theirs.info(), now - begunAt < JoinRequests.LASTS_NANOS)) {
             dismissed(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // The peer could also be a misconfigured node of another cluster, so this is only a warning.

@@ -119,7 +119,7 @@ public final class SnapshotWorker implements Duty {
 
     @Override
     public String name() {
-        return "muster-courier";
+        return "muster-snapshot";
     }
 
     /** Runs one task and one step of the fetch, so that neither starves the other. */

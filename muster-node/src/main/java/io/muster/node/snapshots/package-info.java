@@ -1,7 +1,7 @@
 /**
  * Saving, serving and fetching snapshots.
  *
- * <p>The thread {@code muster-courier} owns all transfers and makes snapshots durable.
+ * <p>The thread {@code muster-snapshot} owns all transfers and makes snapshots durable.
  *
  * <p>This package is internal: it may change in any release.
  */

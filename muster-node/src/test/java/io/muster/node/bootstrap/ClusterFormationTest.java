@@ -93,7 +93,7 @@ class ClusterFormationTest extends WithCluster {
     void aLaterEditOfThePeersChangesNoVoters() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
-        // the first entry has ids only; the addresses follow when the leader has met everybody
+        // the first entry has ids only; the addresses follow when the leader has met all members
         Await.until("the log of n1 has all addresses", () -> cluster.running().stream()
                 .anyMatch(this::hasToldAddresses));
         cluster.converge();

@@ -187,7 +187,7 @@ class GroupReadsTest {
         assertTrue(requests.isEmpty());
         groupContext.now = 51 * MILLI;
         read(options);
-        assertFalse(requests.isEmpty(), "whoever reads next need not wait");
+        assertFalse(requests.isEmpty(), "the next reader need not wait");
         groupContext.now = 100 * MILLI;
         before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         read(options);
@@ -219,7 +219,7 @@ class GroupReadsTest {
                 StaleReadException.class, () -> read(ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT)));
         assertTrue(stale.age().isEmpty());
         assertThrows(NoQuorumException.class, () -> read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
-        assertEquals(0, limiter.calls(), "everybody has left the door");
+        assertEquals(0, limiter.calls(), "all calls have released their permits");
     }
 
     @Test

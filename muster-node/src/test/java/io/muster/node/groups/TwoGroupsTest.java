@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node is a member of the cluster, so all its groups change, whoever leads them. */
+/** A node is a member of the cluster, so all its groups change, whichever nodes lead them. */
 class TwoGroupsTest extends WithCluster {
     private static final List<String> GROUPS = List.of(Cluster.GROUP, Cluster.SECOND);
 

@@ -151,7 +151,7 @@ class AdministrationTest extends WithCluster {
         long term = follower.status().term();
         Await.until("it knows that it is out", () -> leader.reason().startsWith("MUSTER-0603"));
         assertEquals(0, leader.leadingTerm());
-        assertEquals(term, follower.status().term(), "whoever is gone disturbs nobody");
+        assertEquals(term, follower.status().term(), "a removed node causes no election");
     }
 
     @Test

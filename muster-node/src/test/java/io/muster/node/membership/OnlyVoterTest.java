@@ -32,7 +32,7 @@ class OnlyVoterTest extends AdmissionFixture {
             admission.asked(member);
             assertFalse(
                     admission.identity().isQuarantined(), "it may have a wrong address, and belong to another cluster");
-            assertEquals(1, log.with("there are two clusters now").size(), "but somebody has to look");
+            assertEquals(1, log.with("there are two clusters now").size(), "the operator is warned");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
         admission.asked(n2(5, 3, 100, Wish.VOTER, 0));

@@ -136,7 +136,8 @@ class WitnessTest extends WithCluster {
         Files.delete(cluster.data(2).resolve("node.diary"));
         startWitness();
         Await.until(
-                "it is ready without its diary", () -> cluster.get(2).status().ready());
+                "it is ready without its metadata file",
+                () -> cluster.get(2).status().ready());
 
         cluster.stop(2);
         Directories.wipe(cluster.data(2));

@@ -52,12 +52,12 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aMemberOfAnotherClusterWithTheSameNamesIsNotTakenForOneThatHasLostItsData() {
         assertNull(answer(5, 1, 100));
-        long own = admission.passport(0, null).data();
+        long own = admission.info(0, null).data();
         assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Wish.NOTHING, 7, own + 1), false));
         assertTrue(admission.claims().all().isEmpty());
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Wish.NOTHING, 0, own), false));
-        assertEquals(5, admission.passport(N2, null).yourData());
-        assertEquals(0, admission.passport(0, null).yourData());
+        assertEquals(5, admission.info(N2, null).yourData());
+        assertEquals(0, admission.info(0, null).yourData());
         admission.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
         assertFalse(admission.identity().isQuarantined());
     }
@@ -72,7 +72,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     void memberOfOnlyOneGroupAsksToJoinTheOthers() {
         groups(THREE, Membership.NONE);
         assertTrue(admission.joins());
-        assertEquals(Wish.VOTER, admission.passport(0, null).wish());
+        assertEquals(Wish.VOTER, admission.info(0, null).wish());
         groups(THREE, THREE);
         assertFalse(admission.joins());
         admission.asked(n2(5, 1, 100, Wish.VOTER));
@@ -164,7 +164,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         IdentityFence late = fence(-5);
         assertTrue(late.says(vote));
         status = status(Membership.NONE, 0, 0);
-        assertFalse(late.says(vote), "whoever begins with the group has its first entry");
+        assertFalse(late.says(vote), "an initial member of the group has its first entry");
         assertTrue(late.says(new Message.HeartbeatReply(-5, N1, N2, 5, 1, 0, 0)), "it can be brought up to date");
         long lost = metadata.now().data() + 1;
         status = status(naming("n1", lost), 1, 1);
@@ -191,12 +191,12 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void probeReplyHasTheVoterCountOnlyIfThisNodeVotes() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
-        assertEquals(3, admission.passport(0, asks).voters());
-        assertEquals(0, admission.passport(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
+        assertEquals(3, admission.info(0, asks).voters());
+        assertEquals(0, admission.info(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
         Membership learns = THREE.with(
                 List.of(new Change(N1, Standing.LEARNER, MemberInfo.of("n1").encode())));
         status = status(learns.settled(), 3, 3);
-        assertEquals(0, admission.passport(0, asks).voters());
+        assertEquals(0, admission.info(0, asks).voters());
     }
 
     @Test
@@ -269,7 +269,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
         admission.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
         assertEquals(after, metadata.now().data());
-        assertEquals(Wish.AGAIN, admission.passport(0, null).wish());
+        assertEquals(Wish.AGAIN, admission.info(0, null).wish());
 
         Membership named = THREE.with(List.of(new Change(
                 N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
@@ -279,9 +279,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNull(admission.identity().rejectionReason());
         status = status(named, 3, 0);
         assertEquals(
-                3,
-                admission.passport(0, null).namedAt(),
-                "a log that was just opened may not know that this is committed");
+                3, admission.info(0, null).namedAt(), "a log that was just opened may not know that this is committed");
         writeMetadata();
         assertEquals(
                 metadata.now(),
@@ -324,7 +322,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         admission.asked(n2(6, 1, 101, Wish.VOTER));
         assertEquals(1, admission.claims().all().size());
         admission.claims().left(THREE, Membership.ofVoters(N1, N2));
-        assertEquals(1, admission.claims().all().size(), "somebody else has left");
+        assertEquals(1, admission.claims().all().size(), "another member has left");
         admission.claims().left(THREE, Membership.ofVoters(N1));
         assertTrue(admission.claims().all().isEmpty());
     }
@@ -403,7 +401,7 @@ class PeerAdmissionTest extends AdmissionFixture {
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));
         assertNull(answer(5, 1, 100));
         status = status(votes, 3, 0);
-        assertEquals(2, admission.passport(0, null).namedAt());
+        assertEquals(2, admission.info(0, null).namedAt());
         assertNull(answer(6, 1, 101));
     }
 }

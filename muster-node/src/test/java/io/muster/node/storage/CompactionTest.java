@@ -59,7 +59,7 @@ class CompactionTest extends WithCluster {
                 .allMatch(each -> each.status().lastIndex() - snapshot(each) < 40));
         Cluster.Member back = cluster.start(away);
         Await.until("it is ready", () -> back.status().ready());
-        assertEquals(200, back.local().size(), "whoever is ready after a start has everything");
+        assertEquals(200, back.local().size(), "a ready node has caught up");
         cluster.converge();
         assertTrue(back.journal().applied() < 150, "it was sent the whole log");
         assertEquals(1, back.node().metrics().get("muster_snapshot_installs_total"));

@@ -72,7 +72,7 @@ class FaultyLogTest extends WithCluster {
     }
 
     @AfterEach
-    void letGoOfWhoeverHangs() {
+    void releaseBlockedThreads() {
         logs.values().forEach(log -> log.hangs.countDown());
     }
 

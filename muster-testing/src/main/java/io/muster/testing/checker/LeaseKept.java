@@ -45,7 +45,7 @@ final class LeaseKept extends Checker {
 
     private final PerNode<Clock> clocks = new PerNode<>(Clock::new);
     private final Map<Long, Clock> byKey = new HashMap<>();
-    private final Set<TransferTarget> heirs = new HashSet<>();
+    private final Set<TransferTarget> targets = new HashSet<>();
 
     @Override
     public String id() {
@@ -83,7 +83,7 @@ final class LeaseKept extends Checker {
     public void sending(NodeView node, Message message) {
         if (message instanceof Message.TimeoutNow told) {
             clocks.of(node).handedOver = told.term();
-            heirs.add(new TransferTarget(told.term() + 1, told.to()));
+            targets.add(new TransferTarget(told.term() + 1, told.to()));
         }
         if (message instanceof Message.Heartbeat beat && beat.binding()) {
             Clock leader = clocks.of(node);
@@ -132,7 +132,7 @@ final class LeaseKept extends Checker {
                 && (save.state().votedFor() != voter.vote || save.state().term() != voter.term);
         voter.term = save.state().term();
         voter.vote = save.state().votedFor();
-        boolean target = heirs.contains(new TransferTarget(voter.term, voter.vote));
+        boolean target = targets.contains(new TransferTarget(voter.term, voter.vote));
         if (votes && !target && !alone(node) && voter.now < voter.boundUntil) {
             throw new InvariantViolation(
                     id(),

@@ -200,8 +200,8 @@ public final class Swarm {
         List<SimNode> rest = new ArrayList<>(world.nodes());
         int size = rest.size();
         List<SimNode> able = new ArrayList<>(world.atlas().intact(rest));
-        boolean everybody = all || world.atlas().misses(rest);
-        int wanted = end.nextBoolean() || everybody ? size : size / 2 + 1 + end.nextInt(size - size / 2);
+        boolean allNodes = all || world.atlas().misses(rest);
+        int wanted = end.nextBoolean() || allNodes ? size : size / 2 + 1 + end.nextInt(size - size / 2);
         while (core.size() < wanted && !able.isEmpty()) {
             core.add(able.remove(end.nextInt(able.size())));
         }

@@ -190,8 +190,8 @@ public enum Failpoint {
         return file.startsWith("node.");
     }
 
-    private static Failpoint either(String file, Failpoint identity, Failpoint diary) {
-        return file.startsWith("node.diary") ? diary : identity;
+    private static Failpoint either(String file, Failpoint identity, Failpoint metadata) {
+        return file.startsWith("node.diary") ? metadata : identity;
     }
 
     private static boolean snapshot(String file) {
@@ -278,7 +278,7 @@ public enum Failpoint {
             case "muster-loop" -> HAND_TO_LOOP;
             case "muster-log" -> HAND_TO_LOG;
             case "muster-apply" -> HAND_TO_APPLIER;
-            case "muster-courier" -> HAND_TO_COURIER;
+            case "muster-snapshot" -> HAND_TO_COURIER;
             default -> HAND_TO_HOUSEKEEPER;
         };
     }
@@ -288,7 +288,7 @@ public enum Failpoint {
             case "muster-loop" -> TURN_OF_LOOP;
             case "muster-log" -> TURN_OF_LOG;
             case "muster-apply" -> TURN_OF_APPLIER;
-            case "muster-courier" -> TURN_OF_COURIER;
+            case "muster-snapshot" -> TURN_OF_COURIER;
             default -> TURN_OF_HOUSEKEEPER;
         };
     }

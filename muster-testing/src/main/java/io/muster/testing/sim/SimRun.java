@@ -165,8 +165,8 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     @Override
-    public Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
-        SimWorker worker = new SimWorker(this, duty, bell, onFailure);
+    public Worker worker(Duty duty, WakeSignal signal, Consumer<Throwable> onFailure) {
+        SimWorker worker = new SimWorker(this, duty, signal, onFailure);
         workers.add(worker);
         if (worker.isLoop()) {
             loop = worker;

@@ -67,10 +67,10 @@ final class SimTransport implements Transport {
             return false;
         }
         Hello theirs = other.hello(Hello.CONTROL, node.key(), null);
-        HandshakePolicy.Refusal refusal = config.door().admit(theirs, false);
+        HandshakePolicy.Refusal refusal = config.policy().admit(theirs, false);
         if (refusal != null) {
             node.count("handshakes refused: " + refusal.reason());
-            other.config.door().dismissed(refusal.reason(), refusal.text(), node.key());
+            other.config.policy().dismissed(refusal.reason(), refusal.text(), node.key());
         }
         return refusal == null;
     }
@@ -92,7 +92,7 @@ final class SimTransport implements Transport {
                 0,
                 0,
                 me.schema(),
-                config.door().passport(peer, theirs));
+                config.policy().info(peer, theirs));
     }
 
     /** Probes an address until the node there identifies itself. */
@@ -105,7 +105,7 @@ final class SimTransport implements Transport {
             SimTransport there = node.world().nodes().stream()
                     .filter(other -> other.name().equals(address.host()) && answers(other))
                     .map(SimNode::run)
-                    .map(life -> life == null ? null : life.connections())
+                    .map(current -> current == null ? null : current.connections())
                     .filter(connections -> connections != null && !connections.closed)
                     .findFirst()
                     .orElse(null);
@@ -115,7 +115,7 @@ final class SimTransport implements Transport {
             }
             asked.remove(address);
             Hello ours = hello(Hello.PROBE, 0, null);
-            there.node.enter(there.run, () -> there.config.door().asked(ours));
+            there.node.enter(there.run, () -> there.config.policy().asked(ours));
             events.addLast(new Event.Identity(address, there.hello(Hello.PROBE, 0, ours)));
             node.enter(run, run::loopTurn);
         });

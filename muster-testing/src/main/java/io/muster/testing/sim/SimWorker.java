@@ -18,7 +18,7 @@ final class SimWorker implements Worker {
 
     private final SimRun run;
     private final Duty duty;
-    private final WakeSignal bell;
+    private final WakeSignal signal;
     private final Consumer<Throwable> onFailure;
     private final Failpoint handing;
     private final Failpoint turning;
@@ -35,18 +35,18 @@ final class SimWorker implements Worker {
     private long sleepNanos;
     private long lastTurn;
 
-    SimWorker(SimRun run, Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
+    SimWorker(SimRun run, Duty duty, WakeSignal signal, Consumer<Throwable> onFailure) {
         this.run = run;
         this.duty = duty;
-        this.bell = bell;
+        this.signal = signal;
         this.onFailure = onFailure;
         handing = Failpoint.handingTo(duty.name());
         turning = Failpoint.turnOf(duty.name());
         lastTurn = run.nanoTime();
-        bell.waitBy(this::sleep);
+        signal.waitBy(this::sleep);
         if (!isLoop()) {
             // The event loop is woken through its transport instead.
-            bell.wakeBy(this::wake);
+            signal.wakeBy(this::wake);
         }
     }
 
@@ -161,7 +161,7 @@ final class SimWorker implements Worker {
     }
 
     private void turns() {
-        bell.awake();
+        signal.awake();
         run.node().pass(turning);
         if (isLoop()) {
             run.loopWakes();
@@ -179,7 +179,7 @@ final class SimWorker implements Worker {
                 duty.idle(lastTurn);
             }
             if (sleepNanos > 0) {
-                bell.sleep();
+                signal.sleep();
                 wakeBySelf(run.node().scheduler().now() + run.node().clock().micros(sleepNanos));
                 return;
             }

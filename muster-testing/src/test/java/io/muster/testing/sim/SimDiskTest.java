@@ -90,7 +90,7 @@ class SimDiskTest {
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_DROPPED);
         assertThrows(UncheckedIOException.class, file::force);
-        assertEquals(0, byteAt(file, 0), "whoever reads sees the platter");
+        assertEquals(0, byteAt(file, 0), "a read returns the durable content");
         file.force();
         assertEquals(0, afterPowerLoss(SEGMENT, 0));
         assertEquals(1, counts.of("disk: forces failed, PAGES_DROPPED"));

@@ -94,7 +94,7 @@ public final class CallRouter {
         }
     }
 
-    /** The group of a bean for the client on whose behalf somebody calls. */
+    /** Returns the group of a bean, bound to the caller's session. */
     private Group groupOf(ReplicatedBean<?> bean, CallerContext caller) {
         return node.group(bean.group()).in(caller.session());
     }
@@ -232,7 +232,7 @@ public final class CallRouter {
         return stage;
     }
 
-    /** What the method asks for, unless the block around the call says something else. */
+    /** Returns the method's read options, overridden by the enclosing {@link CallOptions} block. */
     private ReadOptions options(ReadMethod method, CallOptions.@Nullable Block block) {
         Duration timeout = method.timeout() == null ? defaults.readTimeout() : method.timeout();
         Consistency level = method.level();
@@ -263,7 +263,7 @@ public final class CallRouter {
         });
     }
 
-    /** What leaves the lock shares nothing with the state. */
+    /** Copies a result, so that it shares nothing with the state after the lock is released. */
     private static @Nullable Object copied(ReadMethod method, @Nullable Object returned) throws Throwable {
         Object value = returned;
         if (method.invoker().isAsync() && returned instanceof CompletionStage<?> stage) {

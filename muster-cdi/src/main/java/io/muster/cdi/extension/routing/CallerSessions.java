@@ -88,13 +88,13 @@ public final class CallerSessions implements ClientSession, RequestSession {
         try {
             running = node.get();
         } catch (NotReadyException later) {
-            // whoever reads will be told; a request that does not read has nothing to fear from a position
+            // A later read reports the failure. A request without reads is not affected by the position.
             return;
         }
         for (SessionToken token : brought.tokens()) {
-            // one that this node does not have may run on members with a newer version: its position is carried along
+            // An unknown group may run on members with a newer version, so its position is kept unchecked.
             if (running.groups().contains(token.group())) {
-                // looks whether it is of this cluster
+                // This throws if the position belongs to another cluster.
                 running.group(token.group()).in(brought);
             }
         }

@@ -28,13 +28,13 @@ public final class WriteInvocation {
     private final Duration timeout;
     private volatile @Nullable CommandId id;
     private volatile @Nullable CommandResult returned;
-    /** Whether a try may have been written to the log: then nothing that a later one hears is definite. */
+    /** Whether an attempt may have reached the log. No later failure is then definite. */
     private volatile boolean ambiguous;
-    /** Whether it has taken key and id of the block. */
+    /** Whether this write holds the key and the id of the options block. */
     private volatile boolean holds;
-    /** Whether a try has begun and not ended. */
+    /** Whether an attempt is in progress. */
     private volatile boolean open;
-    /** Whether one began while another was open, as after an asynchronous timeout: then none speaks for all. */
+    /** Whether attempts overlapped, as after an asynchronous timeout. No failure is then definite. */
     private volatile boolean overlapped;
 
     private WriteInvocation(CallOptions.@Nullable Block block, String write, Duration timeout) {
@@ -42,11 +42,11 @@ public final class WriteInvocation {
         this.write = write;
         this.timeout = timeout;
         this.id = block == null ? null : block.id().orElse(null);
-        // whoever brings an id has called before
+        // A caller that supplies an id may have used it before.
         this.ambiguous = id != null;
     }
 
-    /** Begins a try of the logical call that an invocation belongs to. */
+    /** Begins an attempt of the logical call that an invocation belongs to. */
     static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
         if (!caller.intercepted()) {
             return create(caller.block(), method, fallback);
@@ -79,10 +79,7 @@ public final class WriteInvocation {
         open = true;
     }
 
-    /**
-     * What an invocation is told that did not get as far as its method. Of a read there is nothing that could have
-     * happened before.
-     */
+    /** Returns the exception for an invocation that failed before it was routed. A read has no earlier effect. */
     public static MusterException notReached(InvocationContext call, CallerContext caller, MusterException failure) {
         if (call.getContextData().get(NAME) instanceof WriteInvocation earlier) {
             earlier.begin();
@@ -93,7 +90,7 @@ public final class WriteInvocation {
                 : failure;
     }
 
-    /** Deadline of each try. */
+    /** Returns the timeout of each attempt. */
     Duration timeout() {
         return timeout;
     }
@@ -105,9 +102,9 @@ public final class WriteInvocation {
     }
 
     /**
-     * How the next try is sent: under the id of the last one, if that had no result.
+     * Returns the options of the next attempt, which reuses the id of an attempt without a result.
      *
-     * @throws IllegalStateException if another write has key and id of the block
+     * @throws IllegalStateException if another write holds the key and the id of the block
      */
     WriteOptions options(Group group, boolean forward) {
         if (block != null && !holds) {
@@ -123,23 +120,20 @@ public final class WriteInvocation {
         return new WriteOptions(timeout, known, key, forward);
     }
 
-    /**
-     * The write has returned under a timeout, which throws a result away that comes a moment too late: whoever calls
-     * again means this call, and gets that result.
-     */
+    /** Records a result that an enclosing timeout may discard as late. A retry then gets this result. */
     void returnedUnderTimeout(CommandResult result) {
         returned = result;
         ambiguous = true;
         open = false;
     }
 
-    /** That result, null if there is none. Kept here, since replicas soon forget what they have answered. */
+    /** Returns that result, or null. It is kept here, because replicas soon drop acknowledged results. */
     @Nullable
     CommandResult returned() {
         return returned;
     }
 
-    /** There is a result: whoever calls again means another call. */
+    /** Records a result, so the next attempt is a new command. */
     void answered() {
         id = null;
         ambiguous = false;
@@ -147,9 +141,9 @@ public final class WriteInvocation {
     }
 
     /**
-     * There is no result: whoever calls again means this call.
+     * Records a failure, so the next attempt repeats this command.
      *
-     * @return the exception to throw: the same one, unless it speaks for the last try only
+     * @return the failure, or one with an unknown outcome if an earlier attempt may have been applied
      */
     MusterException failed(MusterException failure) {
         // the node gives a call another id if its session has expired before it was sent

@@ -34,7 +34,7 @@ public final class InjectionCheck {
         this.problems = problems;
     }
 
-    /** Anything else that the container injects. */
+    /** Checks an injection point that the container resolves. */
     public void check(InjectionPoint point) {
         String where =
                 bean.javaClass().getSimpleName() + "." + point.getMember().getName();
@@ -52,7 +52,7 @@ public final class InjectionCheck {
                         + " by constructor, initializer, Instance or Provider. Inject it into a field");
     }
 
-    /** A field for another replicated bean. */
+    /** Checks a field that holds another replicated bean. */
     public void check(Field field, Class<?> type) {
         ReplicatedBean<?> other = all.get(type);
         if (other != null && !other.group().equals(bean.group())) {
@@ -71,7 +71,7 @@ public final class InjectionCheck {
             Bean<?> resolved = candidates.isEmpty() ? null : container.resolve(candidates);
             return resolved == null ? null : all.get(resolved.getBeanClass());
         } catch (AmbiguousResolutionException | IllegalArgumentException e) {
-            // an Instance of several beans, or of a type variable: whoever uses it has to choose
+            // For an Instance of several beans or of a type variable, the application chooses at run time.
             return null;
         }
     }

@@ -68,10 +68,10 @@ final class MethodReader {
     }
 
     /**
-     * The methods that are sound.
+     * Returns the valid methods.
      *
-     * @param level level of reads that name none
-     * @param thrown for each write the exceptions that its code was seen to make
+     * @param level the default consistency level of reads
+     * @param thrown for each write, the exceptions that its bytecode creates
      */
     Map<Signature, BeanMethod> read(Consistency level, Map<Method, List<Class<?>>> thrown) {
         Map<Signature, BeanMethod> methods = new LinkedHashMap<>();
@@ -197,7 +197,7 @@ final class MethodReader {
         }
     }
 
-    /** A fallback method is called on the object behind the interceptors: past the log, the lock and the others. */
+    /** Reports a fallback method, which the runtime would call directly, bypassing the log and the lock. */
     private void checkFallback(Method method, String where) {
         for (Annotation annotation : method.getAnnotations()) {
             Class<?> type = annotation.annotationType();
@@ -211,7 +211,7 @@ final class MethodReader {
                                     + " put @Fallback on the calling bean");
                 }
             } catch (ReflectiveOperationException otherAnnotation) {
-                // of the same name, without such a method
+                // This is an unrelated annotation with the same name.
             }
         }
     }
@@ -229,7 +229,7 @@ final class MethodReader {
         }
     }
 
-    /** How old the state may be for a read that ends up at level BOUNDED, whoever has said so. */
+    /** Returns the staleness bound of a read whose annotation or configuration selects BOUNDED. */
     private @Nullable Duration bound(
             Method method, String where, String text, Consistency declared, Consistency level) {
         Duration bound = keys.maxStaleness(method.getName()).orElse(duration(where, "maxStaleness", text));

@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 
 /** Races a consumer that goes to sleep against producers. The consumer must see the work or be woken. */
 @Tag("deep")
-class BellRaceTest {
+class WakeSignalRaceTest {
     private static final class Letter extends Mailbox.Item {}
 
     private static final class Scene {
-        final WakeSignal bell = new WakeSignal();
-        final Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, bell);
+        final WakeSignal signal = new WakeSignal();
+        final Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, signal);
         boolean sleeps;
         boolean woken;
 
         Scene() {
-            bell.wakeBy(() -> woken = true);
+            signal.wakeBy(() -> woken = true);
         }
 
         void rest() {
-            bell.sleep();
+            signal.sleep();
             sleeps = mailbox.isEmpty();
         }
 
@@ -30,7 +30,7 @@ class BellRaceTest {
         void restTooSoon() {
             boolean empty = mailbox.isEmpty();
             Race.dawdle();
-            bell.sleep();
+            signal.sleep();
             sleeps = empty;
         }
     }
@@ -45,7 +45,7 @@ class BellRaceTest {
                 .with(Scene::rest)
                 .with(scene -> scene.mailbox.offer(new Letter()))
                 .with(scene -> scene.mailbox.offer(new Letter()))
-                .holds(40_000, BellRaceTest::wokenIfItSleeps);
+                .holds(40_000, WakeSignalRaceTest::wokenIfItSleeps);
     }
 
     @Test
@@ -53,7 +53,7 @@ class BellRaceTest {
         Race.over(Scene::new)
                 .with(Scene::restTooSoon)
                 .with(scene -> scene.mailbox.offer(new Letter()))
-                .isLost(BellRaceTest::wokenIfItSleeps);
+                .isLost(WakeSignalRaceTest::wokenIfItSleeps);
     }
 
     /**
