@@ -213,7 +213,7 @@ class ConfigSpellingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"data # of n1", "$HOME"})
-    void aDirectoryThatWasTakenLiterallyStillOpens(String name) {
+    void anExistingDataDirectoryWithAHashOrDollarSignIsAcceptedWithAWarning(String name) {
         Path literal = directory.resolve(name);
         single().dataDirectory(literal).start().close();
         MusterConfig.Reading reading = read(DIRECTORY, literal.toString());

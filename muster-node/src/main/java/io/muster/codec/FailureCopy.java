@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class FailureCopy {
     private FailureCopy() {}
 
-    /** Creates an exception with the constructor of one of its superclasses. The fields below that one stay unset. */
+    /** Creates an exception with a constructor of a superclass. Fields of its subclasses are not initialized. */
     public static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
             throws ReflectiveOperationException {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");

@@ -30,7 +30,7 @@ public final class GuardedCalls {
     private final Duration timeout;
     private final Map<String, Integer> running = new ConcurrentHashMap<>();
 
-    /** Creates a pool; {@code context} runs a task on the calling thread, in the application's context. */
+    /** Creates a thread pool. {@code context} must run each task synchronously in the application's context. */
     public GuardedCalls(String name, Duration timeout, Executor context) {
         this.timeout = timeout;
         this.context = context;

@@ -80,7 +80,10 @@ final class BackupCall {
         }
     }
 
-    /** Uses the store on another thread: an interrupt of the caller would close a file channel that the node shares. */
+    /**
+     * Runs a snapshot store operation on another thread and waits for it. On the caller's thread, an interrupt would
+     * close a file channel that the node also uses.
+     */
     <T> T shielded(Supplier<T> access) {
         Thread caller = Thread.currentThread();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(

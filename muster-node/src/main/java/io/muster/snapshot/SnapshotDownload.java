@@ -192,7 +192,7 @@ public final class SnapshotDownload {
         return taken;
     }
 
-    /** Returns whether all bytes were taken. */
+    /** Returns whether {@link #take} has returned the entire snapshot, counting earlier attempts. */
     public boolean whole() {
         return content != null && taken == content.bytes();
     }

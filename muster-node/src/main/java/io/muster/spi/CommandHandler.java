@@ -25,7 +25,7 @@ public interface CommandHandler {
             return new byte[0];
         }
 
-        /** Returns one unused number, so that peers with real commands see that this build supports none of them. */
+        /** Returns only the unused command number 0, so peers see that this handler has none of their commands. */
         @Override
         public Set<Integer> commands() {
             return Set.of(0);

@@ -128,11 +128,11 @@ public interface Transport extends AutoCloseable {
         default void onCallsDisconnected(long peer, DisconnectReason reason) {}
 
         /**
-         * A node answered at an unnamed address of the address book. Nothing else follows from it until the address
-         * book is replaced by one that names it.
+         * Called when a node answers at an address that has no node id in the address book. The transport takes no
+         * further action until a new address book supplies the id.
          *
          * @param address the entry
-         * @param who what the node there says of itself; it may be this node, if the address is its own
+         * @param who the handshake of that node, which may be this one
          */
         default void onIdentified(PeerAddress address, Hello who) {}
     }

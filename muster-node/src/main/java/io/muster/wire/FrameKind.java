@@ -19,13 +19,13 @@ public enum FrameKind {
     PONG(0x05, Family.LINK, Body.NONE, 8),
     /** {@link Tickets}, before the hello and at a renewal. Only if both sides announced tickets in TLS. */
     TICKETS(0x06, Family.HANDSHAKE, Body.BYTES),
-    /** Request, previous index, previous term, commit, count; records follow. */
+    /** Replicates entries. Header: request id, previous index, previous term, commit index, count. Body: records. */
     APPEND(0x10, Family.MESSAGE, Body.RECORDS, 8, 8, 8, 8, 4),
-    /** Request, accepted, match, hint index, hint term. */
+    /** Answers {@link #APPEND}. Header: request id, accepted, match index, hint index, hint term. */
     APPEND_REPLY(0x15, Family.MESSAGE, Body.NONE, 8, 1, 8, 8, 8),
-    /** Round, commit, sent. */
+    /** A leader's heartbeat. Header: round, commit, sent. */
     HEARTBEAT(0x16, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Round, sent, verified. */
+    /** Answers {@link #HEARTBEAT}. Header: round, sent, verified. */
     HEARTBEAT_REPLY(0x17, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** A {@link #HEARTBEAT} that requests a lease: round, commit, sent. */
     BINDING_HEARTBEAT(0x18, Family.MESSAGE, Body.NONE, 8, 8, 8),
@@ -33,39 +33,39 @@ public enum FrameKind {
     RESTING_HEARTBEAT(0x19, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** A {@link #HEARTBEAT_REPLY} that accepts quiescence: round, sent, verified. */
     RESTING_REPLY(0x1A, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Round, last index, last term. */
+    /** Requests a pre-vote. Header: round, last index, last term. */
     PRE_VOTE(0x20, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Round, last index, last term. */
+    /** Requests a vote. Header: round, last index, last term. */
     VOTE(0x21, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Round, granted. */
+    /** Answers {@link #PRE_VOTE}. Header: round, granted. */
     PRE_VOTE_REPLY(0x22, Family.MESSAGE, Body.NONE, 8, 1),
-    /** Round, granted. */
+    /** Answers {@link #VOTE}. Header: round, granted. */
     VOTE_REPLY(0x23, Family.MESSAGE, Body.NONE, 8, 1),
     /** A vote request during a leadership transfer: round, last index, last term. */
     ASKED_VOTE(0x24, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Last index, last term. */
+    /** Tells the target of a leadership transfer to campaign. Header: last index, last term. */
     TIMEOUT_NOW(0x25, Family.MESSAGE, Body.NONE, 8, 8),
-    /** The id of the read. */
+    /** Requests a read index from the leader. Header: read id. */
     READ_INDEX(0x30, Family.MESSAGE, Body.NONE, 8),
-    /** Read, granted, index. */
+    /** Answers {@link #READ_INDEX}. Header: read id, granted, index. */
     READ_INDEX_REPLY(0x31, Family.MESSAGE, Body.NONE, 8, 1, 8),
-    /** {@link #READ_INDEX} for which a lease is good enough: read. */
+    /** A {@link #READ_INDEX} that the leader may answer from its lease. Header: read id. */
     LEASE_INDEX(0x32, Family.MESSAGE, Body.NONE, 8),
-    /** Token, timeout, entry kind; the payload of the entry follows. */
+    /** Forwards a write to the leader. Header: token, timeout, entry kind. Body: the entry's payload. */
     PROPOSE(0x40, Family.CALL, Body.BYTES, 8, 4, 1),
-    /** Token, outcome, index; the result or a text follows. */
+    /** Answers {@link #PROPOSE}. Header: token, outcome, index. Body: the result or a message. */
     REPLY(0x41, Family.CALL, Body.BYTES, 8, 1, 8),
-    /** Token, last index, last term, offset, bytes. */
+    /** Requests a snapshot chunk. Header: token, last index, last term, offset, length. */
     SNAPSHOT_ASK(0x50, Family.CALL, Body.NONE, 8, 8, 8, 8, 4),
-    /** Token, found, total, checksum of all, offset; the piece follows. */
+    /** Carries a snapshot chunk. Header: token, found, total length, total checksum, offset. Body: the chunk. */
     SNAPSHOT_PIECE(0x51, Family.CALL, Body.BYTES, 8, 1, 8, 4, 8),
-    /** Request, last index, last term; the members follow. */
+    /** Offers a snapshot. Header: request id, last index, last term. Body: the snapshot's membership. */
     SNAPSHOT_OFFER(0x52, Family.MESSAGE, Body.BYTES, 8, 8, 8),
-    /** Token, last index, last term; the members follow. */
+    /** Names the sender's snapshot. Header: token, last index, last term. Body: the snapshot's membership. */
     SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8),
     /** Token, timeout, length of the topic; topic and body follow. Only for a peer that announced requests. */
     REQUEST(0x70, Family.CALL, Body.BYTES, 8, 4, 1),
-    /** Token, status; the result or a text follows. */
+    /** Answers {@link #REQUEST}. Header: token, status. Body: the result or a message. */
     RESPONSE(0x71, Family.CALL, Body.BYTES, 8, 1),
     /** Token, whether it is a response, time of day. Only for a peer that announced its clock. */
     CLOCK(0x72, Family.CALL, Body.NONE, 8, 1, 8);

@@ -52,7 +52,7 @@ class BulkFormatTest {
     }
 
     @Test
-    void theResultOfAnotherCallIsRecognized() {
+    void decodingANonBulkResultThrows() {
         assertThrows(IllegalStateException.class, () -> BulkFormat.results(new CommandResult(3, new byte[] {1}), 2));
     }
 

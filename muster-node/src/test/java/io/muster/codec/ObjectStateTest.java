@@ -123,7 +123,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void fieldsGiveTheirContentAndItsCodec() {
+    void aStateFieldExposesItsValueAndCodec() {
         Stock stock = new Stock();
         stock.levels.put("A", 5);
         StateField levels = state(Stock.class).fields().get(4);

@@ -122,7 +122,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void nameOrPortThatCannotBeAskedForIsRefused() {
+    void rejectsABlankDnsNameAZeroPortAndAZeroPollInterval() {
         assertThrows(IllegalArgumentException.class, () -> Discovery.byName(" ", 1, PAUSE, zone, () -> {}));
         assertThrows(IllegalArgumentException.class, () -> Discovery.byName("h", 0, PAUSE, zone, () -> {}));
         assertThrows(IllegalArgumentException.class, () -> Discovery.byName("h", 1, Duration.ZERO, zone, () -> {}));

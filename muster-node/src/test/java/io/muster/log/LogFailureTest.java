@@ -85,7 +85,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aFullDiskWhilePreparingLosesNothingAndMayBeTriedAgain() {
+    void segmentPreallocationOnAFullDiskLosesNoDataAndCanBeRetried() {
         SegmentedLog log = Logs.open(device);
         fail(Op.CREATE, "log/");
         assertThrows(UncheckedIOException.class, log::prepare);

@@ -22,7 +22,7 @@ final class LogOptionsTest {
     }
 
     @Test
-    void theLargestEntryFitsBesideAllGroupsInEverySize() {
+    void everySegmentSizeHoldsTheLargestEntryAndACheckpointOfAllGroups() {
         for (int block : new int[] {512, 4096}) {
             for (int segment = LogOptions.SEGMENT_BYTES_MIN; segment > 0; segment += segment / 2 / block * block) {
                 if (segment > LogOptions.SEGMENT_BYTES_MAX) {

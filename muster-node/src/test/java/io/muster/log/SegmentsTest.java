@@ -173,7 +173,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("deep")
-    void theRecordThatBeginsASegmentIsNotInItsCheckpoint() {
+    void aWriteBatchSplitAcrossSegmentsRecoversAtAnySplitPoint() {
         for (int filler = 0; filler < 2000; filler += 100) {
             CrashDevice disk = new CrashDevice();
             SegmentedLog log = Logs.open(disk);

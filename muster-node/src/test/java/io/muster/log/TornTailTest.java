@@ -200,7 +200,7 @@ final class TornTailTest {
     }
 
     @Test
-    void anyFlippedByteOfLinkAndCheckpointIsDamage() {
+    void aCorruptByteInALinkOrCheckpointRecordFailsRecovery() {
         byte[] whole = device.bytes(SEGMENT);
         for (int batch = SegmentHeader.BYTES; batch < start(1); batch += 512) {
             for (int at = batch; at < payloadEnd(whole, batch); at++) {

@@ -36,7 +36,10 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
         return cluster.high() == empty().high() && cluster.low() != empty().low();
     }
 
-    /** Adds the empty cluster to those that a member of a restored one rejects. */
+    /**
+     * Returns the cluster ids to reject: {@code others} and, if {@code own} was restored from a backup, the id that the
+     * same peers would compute without one.
+     */
     public List<ClusterId> abandoned(ClusterId own, List<ClusterId> others) {
         return matches(own) ? Stream.concat(others.stream(), Stream.of(empty())).toList() : others;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointHistory {
     static final int KEPT = 16;
 
-    /** Digests may take one part in this many of an applier's time. */
+    /** The pause after a digest, as a multiple of its duration. It limits the share of an applier's time. */
     private static final int COST_RATIO = 50;
 
     /** A digest that takes longer stalls calls noticeably, so it runs much more rarely and not between writes. */

@@ -124,7 +124,7 @@ public interface NodeEnvironment {
         run(AnswerRunner.THREAD, task);
     }
 
-    /** Like {@link #run}, for a task that may wait for calls of the node. */
+    /** Like {@link #run}, for a task that may make blocking calls to this node. */
     default void runBlocking(String name, Runnable task) {
         run(name, task);
     }

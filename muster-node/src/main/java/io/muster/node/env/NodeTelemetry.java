@@ -186,7 +186,7 @@ public final class NodeTelemetry implements Telemetry {
         LOG.log(level, "a gauge or telemetry exporter has failed; further failures are logged at DEBUG", failure);
     }
 
-    /** Keeps the failures of an exporter from the users of its tracer. */
+    /** Wraps an exporter's span, and logs its exceptions instead of propagating them. */
     private final class GuardedTracer implements Tracer {
         @Override
         public Span start(String trace, String name, Map<String, String> attributes) {

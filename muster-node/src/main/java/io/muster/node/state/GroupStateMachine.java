@@ -298,7 +298,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 GroupException.Reason.NOT_HERE, group, "this node holds no replica: call a node that does", null);
     }
 
-    /** Remembers the handler's state for {@link #empty}; before the first entry. */
+    /** Saves the handler's initial state for {@link #empty}. Call it before the first entry is applied. */
     public void rememberInitial() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {

@@ -65,7 +65,7 @@ public final class BulkCompatibility {
                 : null;
     }
 
-    /** Every release that accepts requests between nodes also applies bulk writes. */
+    /** Returns whether a peer lacks bulk writes. Every release that announces node-to-node requests has them. */
     private boolean isOlder(long peer) {
         HandshakeInfo shown = handshake(peer);
         return shown != null && !shown.requests();

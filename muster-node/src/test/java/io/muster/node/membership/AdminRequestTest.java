@@ -95,7 +95,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void aGroupGetsTheMembersOfAnotherOne() {
+    void computesTheChangesThatReachATargetMembership() {
         assertEquals(List.of(), towards(WITH_LEARNER, WITH_LEARNER));
         assertEquals(List.of(MemberChange.add("n4", "h4:4")), towards(THREE, WITH_LEARNER));
         assertEquals(List.of(MemberChange.remove("n4")), towards(WITH_LEARNER, THREE));

@@ -112,7 +112,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
-    void readmittedMemberIsAcceptedOnlyAsLeaderUntilTheLocalLogRecordsIt() {
+    void readmittedMembersVoteIsIgnoredUntilItsReadmissionIsInTheLocalLog() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
         IdentityFence group = fence(1);

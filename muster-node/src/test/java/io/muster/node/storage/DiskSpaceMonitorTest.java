@@ -105,7 +105,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void eachLastingChangeIsOneEvent() {
+    void lowDiskSpaceEventsAreDebounced() {
         List<String> events = new ArrayList<>();
         metrics.observe(new StorageObserver() {
             @Override

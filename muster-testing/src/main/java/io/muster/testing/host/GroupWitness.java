@@ -83,7 +83,7 @@ final class GroupWitness {
         }
     }
 
-    /** A replica has just applied an entry. */
+    /** Records the wall-clock time at which an entry was first applied. */
     void timePassed(long index) {
         if (timed.size() < TIMED_MAX) {
             timed.putIfAbsent(index, System.currentTimeMillis());

@@ -70,7 +70,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aPowerLossKeepsLosesOrTearsEachWriteByItself() {
+    void unsyncedWritesAreIndependentlyKeptLostOrTornOnPowerLoss() {
         TreeSet<String> seen = new TreeSet<>();
         for (int round = 0; round < 100; round++) {
             String name = "log/round-" + round;
@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void removingAFooterDoesNotProveABatchDurable() {
+    void zeroingAFooterDoesNotCountAsWritingALaterBatch() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);
