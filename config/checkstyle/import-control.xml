@@ -14,6 +14,9 @@
   <allow pkg="javax.security"/>
   <allow pkg="javax.sql"/>
   <allow pkg="org.jspecify.annotations"/>
+  <!-- Every layer reads its configuration through typed keys. -->
+  <allow pkg="io.muster.config"/>
+  <allow class="io.muster.spi.ConfigKey"/>
   <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>
 
@@ -25,6 +28,10 @@
     <allow class="io.muster.log.LogDevice"/>
     <allow class="io.muster.log.LogOwner"/>
     <allow class="io.muster.snapshot.SnapshotStore"/>
+  </subpackage>
+  <subpackage name="config">
+    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.spi"/>
   </subpackage>
   <subpackage name="read">
     <allow pkg="io.muster" exact-match="true"/>

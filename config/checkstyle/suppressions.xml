@@ -7,8 +7,6 @@
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]src[\\/]test[\\/]"/>
   <!-- These members are public only so that other internal packages can reach them. -->
   <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](node|cdi[\\/]extension)[\\/]"/>
-  <!-- A declarative table has one job, however long it is. -->
-  <suppress checks="FileLength" files="[\\/]ConfigKeys\.java$"/>
   <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->
   <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
   <!-- A released record keeps its earlier constructor. -->

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.config.ConfigText;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

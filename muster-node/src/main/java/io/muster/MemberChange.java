@@ -1,5 +1,7 @@
 package io.muster;
 
+import io.muster.config.ConfigText;
+
 /**
  * A membership change for one node. Changes submitted together take effect together.
  *

@@ -1,5 +1,10 @@
 package io.muster;
 
+import io.muster.config.ClusterKeys;
+import io.muster.config.ConfigReader;
+import io.muster.config.ConfigText;
+import io.muster.config.MaskedValues;
+import io.muster.spi.ConfigKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param health readiness and liveness criteria
  * @param shutdownTimeout the time limit of a graceful shutdown
  * @param beans the {@code muster.bean.*} values, and the non-default values of keys that have no component, by full
- *     key; see {@link #text}
+ *     key; read the latter with {@link #get} or {@link #text}
  */
 public record MusterConfig(
         Preset preset,
@@ -49,7 +54,7 @@ public record MusterConfig(
 
     /** Copies the bean values, sorted by key. */
     public MusterConfig {
-        beans = SecurityKeys.masked(beans);
+        beans = new MaskedValues(beans);
     }
 
     /**
@@ -60,7 +65,17 @@ public record MusterConfig(
      * @return the configuration or its errors, and any warnings
      */
     public static Reading read(Function<String, @Nullable String> source, Collection<String> names) {
-        return new ConfigReader(source, names).read();
+        return ConfigReader.read(source, names);
+    }
+
+    /**
+     * {@return the value of a key, or its default}
+     *
+     * @param <T> the type of the value
+     * @param key the key
+     */
+    public <T> T get(ConfigKey<T> key) {
+        return key.valueIn(this);
     }
 
     /**
@@ -81,7 +96,7 @@ public record MusterConfig(
      * @return the value or the default; empty if the key is not set and its default depends on other values
      */
     public Optional<Duration> duration(ConfigKeys.Key key) {
-        return text(key).map(Duration::parse);
+        return text(key).map(ConfigText::duration);
     }
 
     /**
@@ -91,7 +106,7 @@ public record MusterConfig(
      * @return the value or the default; empty if the key is not set and its default depends on other values
      */
     public Optional<Long> number(ConfigKeys.Key key) {
-        return text(key).map(Long::valueOf);
+        return text(key).map(ConfigText::size);
     }
 
     /**
@@ -104,7 +119,7 @@ public record MusterConfig(
         String value = beans.get(key.name());
         return value != null || key.unset().computed()
                 ? Optional.ofNullable(value)
-                : Optional.of(ConfigReader.canonicalDefault(key, preset));
+                : Optional.of(ConfigText.canonicalDefault(key, preset));
     }
 
     /**
@@ -441,7 +456,7 @@ public record MusterConfig(
      */
     public Divergence divergence() {
         // A new record component would break the record patterns of released programs.
-        return "report".equals(beans.get(MembershipKeys.DIVERGENCE.name())) ? Divergence.REPORT : Divergence.REPAIR;
+        return get(ClusterKeys.DIVERGENCE).equals("report") ? Divergence.REPORT : Divergence.REPAIR;
     }
 
     /** What a replica does when its state differs from the majority's. */

@@ -1,5 +1,8 @@
 package io.muster;
 
+import io.muster.config.ClusterKeys;
+import io.muster.config.ConfigPaths;
+import io.muster.config.StorageKeys;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.PeerAuthenticator;
@@ -559,7 +562,7 @@ public final class MusterNode implements AutoCloseable {
          */
         public Builder discovery(PeerDiscovery source) {
             discovery = Objects.requireNonNull(source, "source");
-            return property(DiscoveryKeys.CUSTOM.name(), "true");
+            return property(ClusterKeys.DISCOVERY_CUSTOM.name(), "true");
         }
 
         /**

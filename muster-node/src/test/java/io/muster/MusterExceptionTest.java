@@ -124,10 +124,10 @@ class MusterExceptionTest {
                 }
             }
         }
-        String reader = Files.readString(Path.of("src/main/java/io/muster/ConfigReader.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/ConfigRules.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/ConfigNames.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/ConfigValues.java"));
+        String reader = Files.readString(Path.of("src/main/java/io/muster/config/ConfigReader.java"))
+                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigRules.java"))
+                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigNames.java"))
+                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigValues.java"));
         Matcher numbers = Pattern.compile("(?:error|warning)\\(\\s*(15\\d\\d),").matcher(reader);
         while (numbers.find()) {
             codes.add("MUSTER-" + numbers.group(1));

@@ -52,7 +52,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theApiKnowsOnlyItsPorts = noClasses()
             .that()
-            .resideInAnyPackage("io.muster", "io.muster.read", "io.muster.spi")
+            .resideInAnyPackage("io.muster", "io.muster.read", "io.muster.spi", "io.muster.config")
             .should()
             .dependOnClassesThat(describe(
                     "are ours, but neither API nor port",
@@ -190,8 +190,7 @@ class ArchitectureTest {
     private static boolean isRead(JavaField value) {
         JavaMethod accessor = value.getOwner().getMethod(value.getName());
         return accessor.getAccessesToSelf().stream()
-                        .anyMatch(access ->
-                                !access.getOriginOwner().getSimpleName().matches("ConfigReader|ConfigRules"))
+                        .anyMatch(access -> !within(access.getOriginOwner(), "io.muster.config"))
                 || value.getAccessesToSelf().stream()
                         .map(JavaAccess::getOrigin)
                         .anyMatch(user -> !user.equals(accessor) && !user.isConstructor());
@@ -210,9 +209,9 @@ class ArchitectureTest {
                 .check(tests);
     }
 
+    /** The parser is in the layer of the API: {@link MusterConfig#read} calls it, and it builds that record. */
     private static boolean isApi(JavaClass type) {
-        String name = type.getPackageName();
-        return name.equals("io.muster") || name.equals("io.muster.read") || name.equals("io.muster.spi");
+        return type.getPackageName().matches("io\\.muster(\\.(read|spi|config))?");
     }
 
     /** Returns whether a custom {@link io.muster.spi.Storage} needs the type. */

@@ -2,8 +2,9 @@ package io.muster.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.SecurityKeys;
+import io.muster.spi.ConfigKey;
 import io.muster.spi.PeerAuthenticator;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,44 +36,39 @@ final class JwtAuthenticator implements PeerAuthenticator {
         this.config = config;
         this.clock = clock;
         JwtRules rules = new JwtRules(
-                list("issuer"),
-                list("audience"),
-                config.duration(key("max-lifetime")).orElse(null),
-                config.duration(key("max-age")).orElse(null),
-                Boolean.parseBoolean(text("allow-non-expiring")));
-        this.verifier = new JwtVerifier(PREFIX + "keys-file", Path.of(text("keys-file")), rules);
-        this.token = file("token-file", JwtAuthenticator::parseToken);
-        this.revoked = text("revoked-file").isEmpty() ? null : file("revoked-file", JwtAuthenticator::parseRevoked);
-        if (!text("subject").equals("*")) {
-            required.add(Map.entry("sub", text("subject")));
+                list(SecurityKeys.JWT_ISSUER),
+                list(SecurityKeys.JWT_AUDIENCE),
+                config.get(SecurityKeys.JWT_MAX_LIFETIME).orElse(null),
+                config.get(SecurityKeys.JWT_MAX_AGE).orElse(null),
+                config.get(SecurityKeys.JWT_ALLOW_NON_EXPIRING));
+        this.verifier = new JwtVerifier(
+                PREFIX + "keys-file", config.get(SecurityKeys.JWT_KEYS_FILE).orElseThrow(), rules);
+        this.token = file(SecurityKeys.JWT_TOKEN_FILE, JwtAuthenticator::parseToken);
+        this.revoked = config.get(SecurityKeys.JWT_REVOKED_FILE).isEmpty()
+                ? null
+                : file(SecurityKeys.JWT_REVOKED_FILE, JwtAuthenticator::parseRevoked);
+        if (!config.get(SecurityKeys.JWT_SUBJECT).equals("*")) {
+            required.add(Map.entry("sub", config.get(SecurityKeys.JWT_SUBJECT)));
         }
-        for (String claim : list("claims")) {
+        for (String claim : list(SecurityKeys.JWT_CLAIMS)) {
             String[] parts = claim.split("\\s*=\\s*", 2);
             required.add(Map.entry(parts[0], parts[1]));
         }
     }
 
     static boolean isConfigured(MusterConfig config) {
-        return config.text(key("keys-file")).isPresent();
+        return config.get(SecurityKeys.JWT_KEYS_FILE).isPresent();
     }
 
-    private static ConfigKeys.Key key(String name) {
-        return ConfigKeys.named(PREFIX + name);
-    }
-
-    private String text(String name) {
-        return config.text(key(name)).orElse("");
-    }
-
-    private List<String> list(String name) {
-        return Stream.of(text(name).split(",", -1))
+    private List<String> list(ConfigKey<Optional<String>> key) {
+        return Stream.of(config.get(key).orElse("").split(",", -1))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
     }
 
-    private <T> ReloadedFile<T> file(String name, ReloadedFile.Parser<T> parser) throws JwtException {
-        return new ReloadedFile<>(PREFIX + name, Path.of(text(name)), parser);
+    private <T> ReloadedFile<T> file(ConfigKey<Optional<Path>> key, ReloadedFile.Parser<T> parser) throws JwtException {
+        return new ReloadedFile<>(key.name(), config.get(key).orElseThrow(), parser);
     }
 
     private static String parseToken(String text) throws GeneralSecurityException {

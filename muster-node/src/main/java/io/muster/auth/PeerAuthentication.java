@@ -1,7 +1,7 @@
 package io.muster.auth;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.SecurityKeys;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.wire.Tickets;
@@ -73,7 +73,7 @@ public final class PeerAuthentication {
     }
 
     private static String mode(MusterConfig config) {
-        return config.text(ConfigKeys.named("muster.auth.tickets")).orElseThrow();
+        return config.get(SecurityKeys.TICKETS);
     }
 
     /** Waits at most two seconds for this node's own claims, which an application may use right after the start. */

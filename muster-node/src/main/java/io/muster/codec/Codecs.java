@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -55,7 +56,7 @@ public final class Codecs {
      * @param config the configuration of a node
      */
     public static void configure(MusterConfig config) {
-        String names = config.beans().get("muster.codec.json-types");
+        String names = config.get(StorageKeys.CODEC_JSON_TYPES).orElse(null);
         if (names != null) {
             JsonTypes.configure(
                     Stream.of(names.split(",", -1)).map(String::strip).toList());

@@ -1,8 +1,8 @@
 package io.muster.discovery;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.config.ClusterKeys;
 import io.muster.duty.GuardedCalls;
 import io.muster.spi.PeerDiscovery;
 import io.muster.transport.PeerAddress;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -44,21 +45,24 @@ public final class DiscoverySource implements AutoCloseable {
     }
 
     private @Nullable PeerDiscovery choose(@Nullable PeerDiscovery custom) {
-        if (text("custom").equals("true")) {
+        Optional<Boolean> usesCustom = config.get(ClusterKeys.DISCOVERY_CUSTOM);
+        if (usesCustom.orElse(false)) {
             if (custom == null) {
                 throw rejected("custom: is true, but there is no PeerDiscovery: provide one, or remove the key");
             }
             return custom;
         }
         // The configuration was checked without the bean, and may describe a cluster of one.
-        if (custom != null && text("custom").isEmpty()) {
+        if (custom != null && usesCustom.isEmpty()) {
             throw rejected(
                     "custom: is not set, but there is a PeerDiscovery: set true to use it, or false to ignore it");
         }
-        if (!text("srv").isEmpty()) {
-            return new SrvDiscovery(text("srv"), text("srv-server"));
+        Optional<String> srv = config.get(ClusterKeys.DISCOVERY_SRV);
+        if (srv.isPresent()) {
+            return new SrvDiscovery(
+                    srv.get(), config.get(ClusterKeys.DISCOVERY_SRV_SERVER).orElse(""));
         }
-        return text("multicast").isEmpty() ? null : multicast(text("multicast"));
+        return config.get(ClusterKeys.DISCOVERY_MULTICAST).map(this::multicast).orElse(null);
     }
 
     private PeerDiscovery multicast(String text) {
@@ -71,15 +75,11 @@ public final class DiscoverySource implements AutoCloseable {
             return new MulticastDiscovery(
                     new InetSocketAddress(group.host(), group.port()),
                     config.node().host(),
-                    text("multicast-interface"),
+                    config.get(ClusterKeys.DISCOVERY_MULTICAST_INTERFACE).orElse(""),
                     System::nanoTime);
         } catch (IOException e) {
             throw rejected("multicast: " + e.getMessage());
         }
-    }
-
-    private String text(String name) {
-        return config.text(ConfigKeys.named(PREFIX + name)).orElse("");
     }
 
     private static DeploymentRejectedException rejected(String problem) {

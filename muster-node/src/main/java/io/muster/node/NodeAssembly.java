@@ -1,11 +1,11 @@
 package io.muster.node;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.StorageException;
 import io.muster.apply.TypedStateMachine;
+import io.muster.config.ClusterKeys;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
@@ -49,7 +49,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -245,7 +244,7 @@ public final class NodeAssembly {
                 || alone
                 || storageProvider != Storage.STANDARD
                 || damage.reason() != StorageException.Reason.CORRUPT
-                || config.text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"))
+                || config.get(ClusterKeys.PLACEMENT_ENABLED)
                 || !config.membership().autopilot().repair()) {
             return null;
         }

@@ -2,9 +2,9 @@ package io.muster.node;
 
 import io.muster.ClusterEvent;
 import io.muster.CommandId;
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
+import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.Readiness;
@@ -98,9 +98,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         this.health = health;
         this.admission = admission;
         this.events = events;
-        boolean balances = config.text(ConfigKeys.named("muster.leadership.balance"))
-                .map(Boolean::valueOf)
-                .orElse(true);
+        boolean balances = config.get(ClusterKeys.LEADERSHIP_BALANCE);
         this.balancer = balances
                 ? new LeaderBalancer(
                         context.self(),

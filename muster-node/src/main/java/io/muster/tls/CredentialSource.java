@@ -1,7 +1,9 @@
 package io.muster.tls;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.SecurityKeys;
+import io.muster.spi.ConfigKey;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +14,6 @@ import java.util.stream.Stream;
 
 /** The configured origin of a node's credentials: secrets, or files that can change while it runs. */
 final class CredentialSource {
-    private static final String SECRET = "muster.auth.secret";
-    private static final String SECRET_FILE = "muster.auth.secret-file";
-    private static final String CERTIFICATE = "muster.tls.certificate";
-    private static final String KEY = "muster.tls.key";
-    private static final String KEYSTORE = "muster.tls.keystore";
-    private static final String CA = "muster.tls.ca";
 
     private final MusterConfig config;
 
@@ -25,30 +21,35 @@ final class CredentialSource {
         this.config = config;
     }
 
-    private Optional<String> value(String key) {
-        return config.text(ConfigKeys.named(key));
-    }
-
     boolean isConfigured() {
-        return Stream.of(SECRET, SECRET_FILE, CERTIFICATE, KEYSTORE)
-                .anyMatch(key -> value(key).isPresent());
+        return Stream.of(
+                        SecurityKeys.SECRET,
+                        SecurityKeys.SECRET_FILE,
+                        SecurityKeys.TLS_CERTIFICATE,
+                        SecurityKeys.TLS_KEYSTORE)
+                .anyMatch(key -> config.get(key).isPresent());
     }
 
     boolean allowsPlain() {
-        return config.text(ConfigKeys.TLS_MODE).orElseThrow().equals("optional");
+        return config.get(SecurityKeys.TLS_MODE).equals("optional");
     }
 
     boolean hasFiles() {
-        return value(SECRET).isEmpty();
+        return config.get(SecurityKeys.SECRET).isEmpty();
     }
 
     /** Reads all configured files, by key. */
     Map<String, CredentialFile> read() throws GeneralSecurityException {
         Map<String, CredentialFile> files = new TreeMap<>();
-        for (String key : List.of(SECRET_FILE, CERTIFICATE, KEY, KEYSTORE, CA)) {
-            Optional<String> path = value(key);
+        for (ConfigKey<Optional<Path>> key : List.of(
+                SecurityKeys.SECRET_FILE,
+                SecurityKeys.TLS_CERTIFICATE,
+                SecurityKeys.TLS_KEY,
+                SecurityKeys.TLS_KEYSTORE,
+                SecurityKeys.TLS_CA)) {
+            Optional<Path> path = config.get(key);
             if (path.isPresent()) {
-                files.put(key, CredentialFile.read(key, path.get()));
+                files.put(key.name(), CredentialFile.read(key.name(), path.get().toString()));
             }
         }
         return files;
@@ -57,21 +58,27 @@ final class CredentialSource {
     /** Creates credentials from the result of {@link #read}. The configuration has checked which keys go together. */
     Credentials parse(Map<String, CredentialFile> files) throws GeneralSecurityException {
         String id = config.node().id();
-        char[] password = value("muster.tls.password").orElse("").toCharArray();
+        char[] password = config.get(SecurityKeys.TLS_PASSWORD).orElse("").toCharArray();
         if (!hasFiles()) {
-            return SharedSecret.of(Stream.of(SECRET, "muster.auth.secondary-secret")
-                    .flatMap(key -> value(key).stream())
+            return SharedSecret.of(Stream.of(SecurityKeys.SECRET, SecurityKeys.SECONDARY_SECRET)
+                    .flatMap(key -> config.get(key).stream())
                     .toList());
         }
-        if (files.containsKey(SECRET_FILE)) {
-            return SharedSecret.read(file(files, SECRET_FILE));
+        if (files.containsKey(SecurityKeys.SECRET_FILE.name())) {
+            return SharedSecret.read(file(files, SecurityKeys.SECRET_FILE));
         }
-        return files.containsKey(KEYSTORE)
-                ? PkiCredentials.ofStore(id, file(files, KEYSTORE), files.get(CA), password)
-                : PkiCredentials.ofPem(id, file(files, CERTIFICATE), file(files, KEY), file(files, CA), password);
+        return files.containsKey(SecurityKeys.TLS_KEYSTORE.name())
+                ? PkiCredentials.ofStore(
+                        id, file(files, SecurityKeys.TLS_KEYSTORE), files.get(SecurityKeys.TLS_CA.name()), password)
+                : PkiCredentials.ofPem(
+                        id,
+                        file(files, SecurityKeys.TLS_CERTIFICATE),
+                        file(files, SecurityKeys.TLS_KEY),
+                        file(files, SecurityKeys.TLS_CA),
+                        password);
     }
 
-    private static CredentialFile file(Map<String, CredentialFile> files, String key) {
-        return Objects.requireNonNull(files.get(key), key);
+    private static CredentialFile file(Map<String, CredentialFile> files, ConfigKey<?> key) {
+        return Objects.requireNonNull(files.get(key.name()), key.name());
     }
 }

@@ -1,8 +1,8 @@
 package io.muster.fuzz;
 
-import io.muster.ConfigFuzz;
 import io.muster.apply.EnvelopeFuzz;
 import io.muster.codec.ArgumentsFuzz;
+import io.muster.config.ConfigFuzz;
 import io.muster.log.LogFuzz;
 import io.muster.snapshot.SnapshotFuzz;
 import io.muster.transport.FrameStreamFuzz;

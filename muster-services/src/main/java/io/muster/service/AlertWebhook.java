@@ -1,11 +1,11 @@
 package io.muster.service;
 
 import io.muster.ClusterEvent;
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventFilter;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.json.Json;
 import java.lang.System.Logger.Level;
 import java.net.http.HttpClient;
@@ -34,7 +34,7 @@ final class AlertWebhook {
     private static final int PAUSE_UNITS_MAX = 60;
     private static final int TIMEOUT_UNITS = 10;
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
-    private static final String EVENTS = "muster.alerts.events";
+    private static final String EVENTS = ServiceKeys.ALERTS_EVENTS.name();
     private static final String DEFAULT_EVENTS = "QuorumLost, QuorumRegained, MemberSuspected, StorageFailed,"
             + " ApplyHalted, Diverged, SnapshotFailed, DiskLow, DiskRecovered, Custom";
 
@@ -54,10 +54,9 @@ final class AlertWebhook {
         this.endpoint = endpoint;
         this.identity = config.node();
         this.unit = unit;
-        this.attempts =
-                config.number(ConfigKeys.named("muster.alerts.attempts")).orElseThrow();
+        this.attempts = config.get(ServiceKeys.ALERTS_ATTEMPTS);
         try {
-            this.filter = new EventFilter(config.text(ConfigKeys.named(EVENTS)).orElse(DEFAULT_EVENTS));
+            this.filter = new EventFilter(config.get(ServiceKeys.ALERTS_EVENTS).orElse(DEFAULT_EVENTS));
         } catch (IllegalArgumentException e) {
             throw WebhookEndpoint.rejected(EVENTS, String.valueOf(e.getMessage()));
         }

@@ -1,10 +1,10 @@
 package io.muster.service;
 
 import io.muster.Backup;
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.schedule.Schedule;
 import java.lang.System.Logger;
 import java.nio.file.Path;
@@ -20,14 +20,11 @@ record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets ta
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     static Optional<BackupSchedule> of(MusterConfig config) {
-        return config.text(ConfigKeys.named("muster.backup.cron"))
+        return config.get(ServiceKeys.BACKUP_CRON)
                 .map(cron -> new BackupSchedule(
                         times(cron),
-                        Path.of(config.text(ConfigKeys.named("muster.backup.directory"))
-                                .orElseThrow()),
-                        config.number(ConfigKeys.named("muster.backup.keep"))
-                                .orElseThrow()
-                                .intValue(),
+                        config.get(ServiceKeys.BACKUP_DIRECTORY).orElseThrow(),
+                        config.get(ServiceKeys.BACKUP_KEEP),
                         new BackupTargets(config)));
     }
 

@@ -1,12 +1,12 @@
 package io.muster.service;
 
 import io.muster.Backup;
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.spi.BackupTarget;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -35,8 +35,7 @@ final class BackupTargets {
     private final Duration timeout;
 
     BackupTargets(MusterConfig config) {
-        this.timeout = config.duration(ConfigKeys.named("muster.backup.target-timeout"))
-                .orElseThrow();
+        this.timeout = config.get(ServiceKeys.BACKUP_TARGET_TIMEOUT);
     }
 
     void add(BackupTarget target) {

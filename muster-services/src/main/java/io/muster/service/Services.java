@@ -2,7 +2,6 @@ package io.muster.service;
 
 import io.muster.Backup;
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
@@ -17,6 +16,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.job.Jobs;
@@ -423,8 +423,7 @@ public final class Services implements AutoCloseable {
             return;
         }
         Host host = known.host();
-        Duration grace =
-                config.duration(ConfigKeys.named("muster.shutdown.grace")).orElseThrow();
+        Duration grace = config.get(ServiceKeys.SHUTDOWN_GRACE);
         if (draining.compareAndSet(false, true)) {
             known.prepareToClose();
             CompletableFuture<?>[] all = shardsAnd(modules.values())

@@ -1,9 +1,9 @@
 package io.muster.service;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The configured address of the alert webhook. Messages name only its host, because the rest is often a secret. */
 final class WebhookEndpoint {
-    private static final String URL = "muster.alerts.webhook-url";
-    private static final String TOKEN = "muster.alerts.webhook-token";
+    private static final String URL = ServiceKeys.ALERTS_WEBHOOK_URL.name();
+    private static final String TOKEN = ServiceKeys.ALERTS_WEBHOOK_TOKEN.name();
 
     record Failure(String text, boolean retryable) {}
 
@@ -33,11 +33,11 @@ final class WebhookEndpoint {
     }
 
     static Optional<WebhookEndpoint> of(MusterConfig config) {
-        String token = config.text(ConfigKeys.named(TOKEN)).orElse("");
+        String token = config.get(ServiceKeys.ALERTS_WEBHOOK_TOKEN).orElse("");
         if (!token.matches("[!-~]*")) {
             throw rejected(TOKEN, "has spaces or characters outside ASCII: give the token without 'Bearer'");
         }
-        return config.text(ConfigKeys.named(URL)).map(url -> new WebhookEndpoint(parse(url), token));
+        return config.get(ServiceKeys.ALERTS_WEBHOOK_URL).map(url -> new WebhookEndpoint(parse(url), token));
     }
 
     private static URI parse(String url) {

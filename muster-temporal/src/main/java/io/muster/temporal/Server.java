@@ -2,13 +2,13 @@ package io.muster.temporal;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.temporal.spi.TemporalConnection;
 import io.temporal.api.errordetails.v1.NamespaceNotFoundFailure;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc.WorkflowServiceBlockingStub;
@@ -54,10 +54,9 @@ final class Server {
     Server(MusterNode node) {
         host = node.host();
         MusterConfig config = node.config();
-        target = config.text(ConfigKeys.named("muster.temporal.target")).orElseThrow();
-        namespace = config.text(ConfigKeys.named("muster.temporal.namespace")).orElseThrow();
-        taskQueue = config.text(ConfigKeys.named("muster.temporal.task-queue"))
-                .orElse(config.node().clusterName());
+        target = config.get(ServiceKeys.TEMPORAL_TARGET).orElseThrow();
+        namespace = config.get(TemporalKeys.NAMESPACE);
+        taskQueue = config.get(TemporalKeys.TASK_QUEUE).orElse(config.node().clusterName());
         timeout = config.calls().writeTimeout();
         WorkflowServiceStubsOptions.Builder options =
                 WorkflowServiceStubsOptions.newBuilder().setTarget(target);

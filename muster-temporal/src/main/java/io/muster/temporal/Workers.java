@@ -1,11 +1,11 @@
 package io.muster.temporal;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowParked;
@@ -67,13 +67,11 @@ final class Workers implements WorkflowRun.Listener {
         this.executions = executions;
         this.catalog = catalog;
         this.sql = sql;
-        this.intake = new Intake(node.config()
-                .number(ConfigKeys.named("muster.workflow.max-activities"))
-                .orElseThrow());
+        this.intake = new Intake(node.config().get(ServiceKeys.WORKFLOW_MAX_ACTIVITIES));
         this.activities = new ActivityHost(node, catalog, sql, intake);
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
-        if (node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"))) {
+        if (node.config().get(ServiceKeys.WORKFLOW_VERIFY)) {
             unready = "MUSTER-0889 the open workflows on Temporal have not been verified yet";
         }
     }
@@ -269,6 +267,6 @@ final class Workers implements WorkflowRun.Listener {
     }
 
     void stop() {
-        drain(node.config().duration(ConfigKeys.named("muster.shutdown.grace")).orElseThrow());
+        drain(node.config().get(ServiceKeys.SHUTDOWN_GRACE));
     }
 }

@@ -1,7 +1,7 @@
 package io.muster.cdi.service;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import java.lang.annotation.Annotation;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Finds the methods with Helidon's or Jakarta's schedule annotations, and campaigns for each of them. */
 public final class AdoptionBinding implements ServiceBinding {
-    private static final String KEY = "muster.scheduling.adopt";
+    private static final String KEY = CdiKeys.SCHEDULING_ADOPT.name();
     private static final String ASYNCHRONOUS = "jakarta.enterprise.concurrent.Asynchronous";
     private static final Set<String> ANNOTATIONS = Set.of(
             "io.helidon.scheduling.Scheduling$Cron",
@@ -39,7 +39,7 @@ public final class AdoptionBinding implements ServiceBinding {
     }
 
     private static boolean enabled(MusterConfig config) {
-        return config.text(ConfigKeys.named(KEY)).equals(Optional.of("true"));
+        return config.get(CdiKeys.SCHEDULING_ADOPT);
     }
 
     /** Returns whether another scheduler runs a method. */

@@ -2,6 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.service.internal.sql.Dialect;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.literal.NamedLiteral;
@@ -21,7 +22,7 @@ import javax.sql.DataSource;
 
 /** Finds the application's {@link DataSource}, and refuses a database that Muster does not support. */
 final class DataSources {
-    static final String KEY = "muster.sql.data-source";
+    static final String KEY = CdiKeys.SQL_DATA_SOURCE.name();
 
     private static final String DEFAULT_NAME = "java:comp/DefaultDataSource";
     private static final Duration PROBE_TIME = Duration.ofSeconds(5);

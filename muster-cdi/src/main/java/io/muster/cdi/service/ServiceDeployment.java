@@ -1,9 +1,9 @@
 package io.muster.cdi.service;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -116,8 +116,7 @@ public final class ServiceDeployment {
     }
 
     private static void enableConfigured(Inspection inspection) {
-        String text =
-                inspection.config().text(ConfigKeys.named("muster.services")).orElse("");
+        String text = inspection.config().get(CdiKeys.SERVICES).orElse("");
         for (String name : text.toUpperCase(Locale.ROOT).split("[\\s,;\\[\\]\"']+", -1)) {
             Optional<Service> service = Stream.of(Service.values())
                     .filter(each -> each.name().equals(name.replaceAll("^(SINGLETONS|SCHEDULES)$", "LOCKS")))

@@ -1,7 +1,7 @@
 package io.muster.cdi.service;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.service.Services;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
@@ -46,7 +46,7 @@ final class SqlBinding implements ServiceBinding {
             throw new DeploymentRejectedException(withoutJta);
         }
         DataSources sources = new DataSources(beans.container(), services.node().host());
-        Optional<String> name = services.node().config().text(ConfigKeys.named(DataSources.KEY));
+        Optional<String> name = services.node().config().get(CdiKeys.SQL_DATA_SOURCE);
         if (name.isPresent()) {
             services.useDataSource(sources.named(name.get()));
         } else if (!users.isEmpty()) {

@@ -1,9 +1,9 @@
 package io.muster.node.env;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
+import io.muster.config.RuntimeKeys;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -43,9 +43,7 @@ public final class NodeMetrics {
     }
 
     public NodeMetrics(MusterConfig config) {
-        this(new NodeTelemetry(
-                config.node().id(),
-                config.number(ConfigKeys.named("muster.tracing.sample-every")).orElseThrow()));
+        this(new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)));
     }
 
     private NodeMetrics(NodeTelemetry telemetry) {

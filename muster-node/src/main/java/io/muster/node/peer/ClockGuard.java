@@ -1,7 +1,7 @@
 package io.muster.node.peer;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.ClusterKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
@@ -64,9 +64,7 @@ public final class ClockGuard implements InstantSource {
     ClockGuard(MusterConfig config, NodeEnvironment environment) {
         this.id = config.node().id();
         this.self = NodeKey.of(id);
-        this.maxSkew = config.duration(ConfigKeys.named("muster.clock.max-skew"))
-                .orElseThrow()
-                .toMillis();
+        this.maxSkew = config.get(ClusterKeys.CLOCK_MAX_SKEW).toMillis();
         this.environment = environment;
         this.origin = environment.nanoTime();
     }

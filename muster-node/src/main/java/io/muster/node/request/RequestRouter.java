@@ -1,7 +1,7 @@
 package io.muster.node.request;
 
-import io.muster.ConfigKeys;
 import io.muster.RequestException.Reason;
+import io.muster.config.ClusterKeys;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.node.call.CallFuture;
@@ -87,9 +87,7 @@ public final class RequestRouter {
         this.origin = environment.nanoTime();
         this.ids = new AtomicLong(incarnation ^ origin);
         this.probes = new MemberProbes(
-                node.config()
-                        .duration(ConfigKeys.named("muster.members.probe-interval"))
-                        .orElseThrow(),
+                node.config().get(ClusterKeys.MEMBERS_PROBE_INTERVAL),
                 node.failureDetector(),
                 node.peerAdmission().peerRegistry().labels(),
                 ids::incrementAndGet,

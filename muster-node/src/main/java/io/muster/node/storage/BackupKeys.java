@@ -1,8 +1,8 @@
 package io.muster.node.storage;
 
 import io.muster.BackupException;
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
 /** The keys of encrypted backups. The first one encrypts, and each one decrypts. */
 public final class BackupKeys {
     static final BackupKeys NONE = new BackupKeys(List.of());
-    static final String KEY = "muster.backup.key-file";
+    static final String KEY = StorageKeys.BACKUP_KEY_FILE.name();
     private static final int FILE_BYTES_MAX = 64 << 10;
     private static final String HMAC = "HmacSHA256";
 
@@ -28,10 +28,7 @@ public final class BackupKeys {
     }
 
     static BackupKeys of(MusterConfig config) {
-        return config.text(ConfigKeys.named(KEY))
-                .map(Path::of)
-                .map(BackupKeys::read)
-                .orElse(NONE);
+        return config.get(StorageKeys.BACKUP_KEY_FILE).map(BackupKeys::read).orElse(NONE);
     }
 
     /** Reads a file with one key on each line. No message contains a key. */

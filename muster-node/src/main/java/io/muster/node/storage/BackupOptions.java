@@ -1,7 +1,7 @@
 package io.muster.node.storage;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 
 /** How one backup is written. A compression level of 0 means none. */
 public record BackupOptions(String description, int compression, BackupKeys keys) {
@@ -18,9 +18,8 @@ public record BackupOptions(String description, int compression, BackupKeys keys
 
     /** Returns the configured options. It reads the key file, so a new key needs no restart. */
     public static BackupOptions of(MusterConfig config, String description) {
-        long level =
-                config.number(ConfigKeys.named("muster.backup.compression")).orElseThrow();
-        return new BackupOptions(description, (int) level, BackupKeys.of(config));
+        int level = config.get(StorageKeys.BACKUP_COMPRESSION);
+        return new BackupOptions(description, level, BackupKeys.of(config));
     }
 
     boolean isPlain() {

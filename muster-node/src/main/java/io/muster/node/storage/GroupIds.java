@@ -1,16 +1,15 @@
 package io.muster.node.storage;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.config.ClusterKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -67,8 +66,7 @@ public final class GroupIds {
 
     /** Returns whether a group may live on some nodes only. */
     public static boolean isPlaced(String name, MusterConfig config) {
-        return isShard(name)
-                && config.text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"));
+        return isShard(name) && config.get(ClusterKeys.PLACEMENT_ENABLED);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.Preset;
 import io.muster.StorageException;
+import io.muster.config.StorageKeys;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDamagedException;
@@ -344,8 +345,8 @@ public record NodeStorage(
     }
 
     private static SnapshotStore compress(SnapshotStore snapshots, MusterConfig config) {
-        String key = "muster.snapshot.compression";
-        int level = config.number(ConfigKeys.named(key)).orElseThrow().intValue();
+        String key = StorageKeys.SNAPSHOT_COMPRESSION.name();
+        int level = config.get(StorageKeys.SNAPSHOT_COMPRESSION);
         if (level > 0 && !snapshots.compress(level)) {
             LOG.log(Level.WARNING, "MUSTER-0757 the custom storage ignores " + key + ": remove the key");
         }

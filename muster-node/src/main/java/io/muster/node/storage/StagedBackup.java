@@ -2,8 +2,8 @@ package io.muster.node.storage;
 
 import io.muster.Backup;
 import io.muster.BackupException;
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedBackup {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final String KEY = "muster.restore.from";
+    private static final String KEY = StorageKeys.RESTORE_FROM.name();
     private static final String STAGED = "restore.backup";
 
     /** The name of the staged file while it is unpacked. */
@@ -151,7 +151,7 @@ public final class StagedBackup {
         // Read at every start, so that a wrong file is noticed before the first backup.
         BackupKeys keys = BackupKeys.of(config);
         Path directory = config.storage().dataDirectory();
-        Path configured = config.text(ConfigKeys.named(KEY)).map(Path::of).orElse(null);
+        Path configured = config.get(StorageKeys.RESTORE_FROM).orElse(null);
         if (directory == null) {
             if (configured != null) {
                 throw refused(KEY + " needs a directory in muster.data.dir: set one, or remove the key");

@@ -6,6 +6,7 @@ import io.muster.MusterConfig;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
@@ -67,7 +68,7 @@ public final class DeploymentReader {
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
         boolean onlyWarn = reading.config()
-                .map(config -> "warn".equals(config.beans().get("muster.checks.determinism")))
+                .map(config -> config.get(CdiKeys.CHECKS_DETERMINISM).equals("warn"))
                 .orElse(false);
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));

@@ -1,6 +1,5 @@
 package io.muster.service.collection.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.service.collection.ClusterBarrier;
@@ -22,6 +21,7 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -69,9 +69,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     @Override
     public void start(MusterNode node) {
         ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
-        long maxBytes = node.config()
-                .number(ConfigKeys.named("muster.collections.max-bytes"))
-                .orElseThrow();
+        long maxBytes = node.config().get(ServiceKeys.COLLECTIONS_MAX_BYTES);
         node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
         Waiters waiters = new Waiters(node, state.table());
         running = new Running(

@@ -1,17 +1,16 @@
 package io.muster.service.internal.sql;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.service.internal.config.ServiceKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The application's database and transactions, which SQL steps and the outbox share. This class is thread-safe. */
 public final class Database {
     /** The key that says whether Muster creates its tables. */
-    static final String CREATE_TABLES = "muster.sql.create-tables";
+    static final String CREATE_TABLES = ServiceKeys.SQL_CREATE_TABLES.name();
 
     private final boolean createsTables;
     private volatile @Nullable DataSource source;
@@ -24,7 +23,7 @@ public final class Database {
 
     /** Creates a database that has no data source yet. */
     public Database(MusterConfig config) {
-        this.createsTables = !config.text(ConfigKeys.named(CREATE_TABLES)).equals(Optional.of("false"));
+        this.createsTables = config.get(ServiceKeys.SQL_CREATE_TABLES);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.muster.service.lock.internal;
 
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterConfig;
@@ -13,6 +12,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.lock.ClusterLock;
@@ -58,7 +58,7 @@ public final class LockService implements Locks {
     public LockService(
             ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts) {
         MusterConfig config = group.node().config();
-        Duration ttl = config.duration(ConfigKeys.named("muster.lease.ttl"))
+        Duration ttl = config.get(ServiceKeys.LEASE_TTL)
                 .orElse(config.timing().electionTimeout().multipliedBy(3));
         this.group = group;
         this.table = table;

@@ -1,17 +1,17 @@
 package io.muster.service.management.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.auth.JwtVerifier;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -83,16 +83,16 @@ final class Access {
     Access(MusterNode node) {
         this.node = node;
         MusterConfig config = node.config();
-        file = config.text(ConfigKeys.named(TokensFile.KEY))
-                .map(path -> new TokensFile(Path.of(path), node.host()::nanoTime))
+        file = config.get(ServiceKeys.MANAGEMENT_TOKENS_FILE)
+                .map(path -> new TokensFile(path, node.host()::nanoTime))
                 .orElse(null);
         jwts = JwtTokens.of(config);
-        admins = digests(config, "muster.management.admin-token");
-        monitors = digests(config, "muster.management.monitor-token");
+        admins = digests(config.get(ServiceKeys.MANAGEMENT_ADMIN_TOKEN));
+        monitors = digests(config.get(ServiceKeys.MANAGEMENT_MONITOR_TOKEN));
     }
 
-    private static List<byte[]> digests(MusterConfig config, String key) {
-        return config.text(ConfigKeys.named(key)).stream()
+    private static List<byte[]> digests(Optional<String> tokens) {
+        return tokens.stream()
                 .flatMap(text -> Stream.of(text.split("[\\s,]+", -1)))
                 .filter(token -> !token.isEmpty())
                 .map(Access::digest)

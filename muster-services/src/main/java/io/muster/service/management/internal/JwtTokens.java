@@ -1,12 +1,12 @@
 package io.muster.service.management.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.auth.JwtException;
 import io.muster.auth.JwtRules;
 import io.muster.auth.JwtVerifier;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -20,9 +20,9 @@ record JwtTokens(JwtVerifier verifier, String rolesClaim) {
 
     /** Returns null if no keys are configured. */
     static @Nullable JwtTokens of(MusterConfig config) {
-        Optional<String> keys = config.text(key("keys"));
-        List<String> issuers = list(config, "issuer");
-        List<String> audiences = list(config, "audience");
+        Optional<Path> keys = config.get(ServiceKeys.MANAGEMENT_JWT_KEYS);
+        List<String> issuers = list(config.get(ServiceKeys.MANAGEMENT_JWT_ISSUER));
+        List<String> audiences = list(config.get(ServiceKeys.MANAGEMENT_JWT_AUDIENCE));
         if (keys.isEmpty() && issuers.isEmpty() && audiences.isEmpty()) {
             return null;
         }
@@ -30,23 +30,19 @@ record JwtTokens(JwtVerifier verifier, String rolesClaim) {
         if (keys.isEmpty() || audiences.isEmpty()) {
             throw rejected("JSON Web Tokens need " + PREFIX + "keys and " + PREFIX + "audience: set both");
         }
-        JwtRules rules = new JwtRules(
-                issuers, audiences, config.duration(key("max-lifetime")).orElseThrow(), null, false);
+        JwtRules rules =
+                new JwtRules(issuers, audiences, config.get(ServiceKeys.MANAGEMENT_JWT_MAX_LIFETIME), null, false);
         try {
             return new JwtTokens(
-                    new JwtVerifier(PREFIX + "keys", Path.of(keys.get()), rules),
-                    config.text(key("roles-claim")).orElseThrow());
+                    new JwtVerifier(PREFIX + "keys", keys.get(), rules),
+                    config.get(ServiceKeys.MANAGEMENT_JWT_ROLES_CLAIM));
         } catch (JwtException e) {
             throw rejected(String.valueOf(e.getMessage()));
         }
     }
 
-    private static ConfigKeys.Key key(String name) {
-        return ConfigKeys.named(PREFIX + name);
-    }
-
-    private static List<String> list(MusterConfig config, String name) {
-        return Stream.of(config.text(key(name)).orElse("").split(",", -1))
+    private static List<String> list(Optional<String> values) {
+        return Stream.of(values.orElse("").split(",", -1))
                 .map(String::strip)
                 .filter(value -> !value.isEmpty())
                 .toList();

@@ -7,6 +7,7 @@ import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.json.Json;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.Setting;
@@ -77,14 +78,10 @@ public final class ManagementApi {
         access = new Access(node);
         EventLog log = new EventLog(node.host(), started);
         events = log;
-        perMinute = node.config()
-                .number(ConfigKeys.named("muster.management.changes-per-minute"))
-                .orElseThrow();
+        perMinute = node.config().get(ServiceKeys.MANAGEMENT_CHANGES_PER_MINUTE);
         changes = new RateLimit(node.host()::nanoTime, perMinute);
         refusals = new RateLimit(node.host()::nanoTime, 60);
-        long readsPerMinute = node.config()
-                .number(ConfigKeys.named("muster.management.reads-per-minute"))
-                .orElseThrow();
+        long readsPerMinute = node.config().get(ServiceKeys.MANAGEMENT_READS_PER_MINUTE);
         reads = readsPerMinute == 0 ? null : new RateLimit(node.host()::nanoTime, readsPerMinute);
         listener = node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
 

@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.auth.JwtVerifier;
+import io.muster.service.internal.config.ServiceKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * earlier revocations remain. Thread-safe.
  */
 final class TokensFile {
-    static final String KEY = "muster.management.tokens-file";
+    static final String KEY = ServiceKeys.MANAGEMENT_TOKENS_FILE.name();
     static final String REVOKED = "the token is revoked in " + KEY + ": get another one";
     private static final String CALLER = "token ";
     private static final int BYTES_MAX = 1 << 20;

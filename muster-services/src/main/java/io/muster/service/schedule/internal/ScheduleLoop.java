@@ -1,6 +1,5 @@
 package io.muster.service.schedule.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
@@ -9,6 +8,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
@@ -69,11 +69,8 @@ final class ScheduleLoop {
         this.clock = new LogClock(group.host());
         this.schedule = registration.schedule();
         this.fromEnd = schedule.nextRun() == NextRun.FROM_END;
-        this.repeatsAfterRecovery = group.node()
-                .config()
-                .text(ConfigKeys.named("muster.scheduling.after-recovery"))
-                .orElseThrow()
-                .equals("run");
+        this.repeatsAfterRecovery =
+                group.node().config().get(ServiceKeys.SCHEDULING_AFTER_RECOVERY).equals("run");
     }
 
     void run() throws InterruptedException {

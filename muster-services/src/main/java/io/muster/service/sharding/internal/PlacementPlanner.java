@@ -1,7 +1,6 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.Member;
 import io.muster.MembershipException;
@@ -14,6 +13,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.NodeShards;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardReplicas;
@@ -90,16 +90,12 @@ final class PlacementPlanner {
         this.host = node.host();
         this.driver = new Driver(host, "muster-placement");
         MusterConfig config = node.config();
-        this.replicas = config.number(ConfigKeys.named("muster.placement.replicas"))
-                .orElseThrow()
-                .intValue();
-        this.zonePrefix =
-                config.text(ConfigKeys.named("muster.placement.zone-prefix")).orElseThrow();
-        this.grace = config.duration(ConfigKeys.named("muster.placement.grace")).orElseThrow();
-        this.draining = config.text(ConfigKeys.named("muster.placement.drain")).equals(Optional.of("true"));
+        this.replicas = config.get(ServiceKeys.PLACEMENT_REPLICAS);
+        this.zonePrefix = config.get(ServiceKeys.PLACEMENT_ZONE_PREFIX);
+        this.grace = config.get(ServiceKeys.PLACEMENT_GRACE);
+        this.draining = config.get(ServiceKeys.PLACEMENT_DRAIN);
         this.startedAt = host.nanoTime();
-        this.delay = config.duration(ConfigKeys.named("muster.shard.rebalance-delay"))
-                .orElseThrow();
+        this.delay = config.get(ServiceKeys.SHARD_REBALANCE_DELAY);
         this.settledAt = Waits.deadline(host, delay);
     }
 

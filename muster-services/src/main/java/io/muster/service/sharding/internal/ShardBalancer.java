@@ -1,7 +1,6 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.Member;
 import io.muster.MusterException;
 import io.muster.MusterNode;
@@ -9,6 +8,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -55,17 +55,10 @@ final class ShardBalancer {
         this.shards = shards;
         this.node = shards.node();
         this.runners = runners;
-        this.delay = node.config()
-                .duration(ConfigKeys.named("muster.shard.rebalance-delay"))
-                .orElseThrow();
-        this.interval = node.config()
-                .duration(ConfigKeys.named("muster.shard.rebalance-interval"))
-                .orElseThrow();
+        this.delay = node.config().get(ServiceKeys.SHARD_REBALANCE_DELAY);
+        this.interval = node.config().get(ServiceKeys.SHARD_REBALANCE_INTERVAL);
         this.driver = new Driver(node.host(), "muster-shard-balancer");
-        this.weight = node.config()
-                .number(ConfigKeys.named("muster.shard.weight"))
-                .orElseThrow()
-                .intValue();
+        this.weight = node.config().get(ServiceKeys.SHARD_WEIGHT);
     }
 
     void start() {

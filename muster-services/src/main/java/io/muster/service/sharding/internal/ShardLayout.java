@@ -1,9 +1,9 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -27,8 +27,7 @@ public final class ShardLayout {
 
     /** Reads the layout from the configuration. */
     public ShardLayout(MusterConfig config) {
-        int standard =
-                config.number(ConfigKeys.named("muster.shards")).orElseThrow().intValue();
+        int standard = config.get(ServiceKeys.SHARDS);
         counts.put(ShardId.DEFAULT_GROUP, standard);
         config.beans().forEach((key, value) -> {
             Matcher parsed = GROUP_KEY.matcher(key);

@@ -1,11 +1,11 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -206,10 +206,7 @@ final class ShardRunner {
 
     /** Lets running work finish, interrupts the rest, and begins nothing until {@link #resume}. */
     void suspend() {
-        suspend(shards.node()
-                .config()
-                .duration(ConfigKeys.named("muster.shard.handover-timeout"))
-                .orElseThrow());
+        suspend(shards.node().config().get(ServiceKeys.SHARD_HANDOVER_TIMEOUT));
     }
 
     private void suspend(Duration grace) {

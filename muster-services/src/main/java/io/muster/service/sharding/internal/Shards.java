@@ -2,7 +2,6 @@ package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.GroupException;
 import io.muster.Host;
@@ -12,6 +11,7 @@ import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.config.ClusterKeys;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceState;
@@ -19,6 +19,7 @@ import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.config.ServiceKeys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -76,10 +77,8 @@ final class Shards {
         this.node = node;
         this.layout = layout;
         this.options = WriteOptions.of(node.config().calls().writeTimeout());
-        this.maxBytes =
-                node.config().number(ConfigKeys.named("muster.shard.max-bytes")).orElseThrow();
-        this.placed =
-                node.config().text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"));
+        this.maxBytes = node.config().get(ServiceKeys.SHARD_MAX_BYTES);
+        this.placed = node.config().get(ClusterKeys.PLACEMENT_ENABLED);
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         queries.serve(BYTES);

@@ -1,6 +1,5 @@
 package io.muster.service.topic.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
@@ -10,6 +9,7 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.TaskStatus;
@@ -70,13 +70,7 @@ public final class TopicModule implements ServiceModule, Topics {
                 consumers::stop,
                 hub::stop));
         node.telemetry().gauge("muster_topics_bytes", tables::bytes);
-        running = new Running(
-                group,
-                node.config()
-                        .number(ConfigKeys.named("muster.topics.max-bytes"))
-                        .orElseThrow(),
-                consumers,
-                hub);
+        running = new Running(group, node.config().get(ServiceKeys.TOPICS_MAX_BYTES), consumers, hub);
     }
 
     /** Starts to move the events of a group to their topics. */

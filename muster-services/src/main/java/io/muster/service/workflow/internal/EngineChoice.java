@@ -1,9 +1,9 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.SqlSteps;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +17,8 @@ public final class EngineChoice {
 
     /** Checks the configuration and finds the module, before the node starts. */
     public EngineChoice(MusterConfig config) {
-        startsOutside = config.text(ConfigKeys.named("muster.workflow.engine"))
-                .filter(TEMPORAL::equals)
-                .isPresent();
-        boolean connects =
-                config.text(ConfigKeys.named("muster.temporal.target")).isPresent();
+        startsOutside = config.get(ServiceKeys.WORKFLOW_ENGINE).equals(TEMPORAL);
+        boolean connects = config.get(ServiceKeys.TEMPORAL_TARGET).isPresent();
         if (startsOutside && !connects) {
             throw refused("muster.workflow.engine is temporal: set muster.temporal.target to the server's host:port");
         }

@@ -1,10 +1,10 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.spi.Tracer;
 import java.time.Duration;
@@ -37,10 +37,8 @@ public final class WorkflowMonitor {
         this.catalog = catalog;
         this.startedAt = node.host().clock().millis() + "." + node.host().nanoTime();
         this.log = new LogLimiter(node.host());
-        long capacity = node.config()
-                .number(ConfigKeys.named("muster.workflow.max-activities"))
-                .orElseThrow();
-        this.slots = new ActivitySlots(node.host(), (int) capacity);
+        int capacity = node.config().get(ServiceKeys.WORKFLOW_MAX_ACTIVITIES);
+        this.slots = new ActivitySlots(node.host(), capacity);
         this.watchdog = new CodeWatchdog(node.host(), this::blocked);
         this.driver = new Driver(node.host(), "muster-workflow-watchdog");
         node.telemetry().gauge("muster_activities_running", slots::used);

@@ -1,11 +1,11 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.ClusterStatus;
-import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.spi.BlobStore;
 import java.nio.file.Path;
@@ -39,10 +39,10 @@ public final class ClosedStore {
 
     /** Finds the configured store, without opening it. A node without a data directory uses the heap. */
     public ClosedStore(MusterConfig config) {
-        String name = config.text(ConfigKeys.named("muster.workflow.store")).orElseThrow();
+        String name = config.get(ServiceKeys.WORKFLOW_STORE);
         directory = config.storage().dataDirectory();
         provider = name.equals("heap") || directory == null ? null : find(name);
-        allowance = config.number(ConfigKeys.named("muster.workflow.store-max-bytes"))
+        allowance = config.get(ServiceKeys.WORKFLOW_STORE_MAX_BYTES)
                 .or(() -> onDisk() ? Optional.of(DEFAULT_ALLOWANCE) : Optional.empty());
     }
 

@@ -1,11 +1,11 @@
 package io.muster.service.workflow.internal.journal;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowState;
@@ -44,8 +44,7 @@ final class Verifier {
     Verifier(JournalEngine engine, MusterNode node) {
         this.engine = engine;
         this.host = node.host();
-        this.required =
-                node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"));
+        this.required = node.config().get(ServiceKeys.WORKFLOW_VERIFY);
         this.driver = Driver.forUserCode(host, "muster-workflow-verify");
         this.notBefore = host.nanoTime();
     }

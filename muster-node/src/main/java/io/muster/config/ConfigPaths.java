@@ -1,0 +1,149 @@
+package io.muster.config;
+
+import io.muster.ConfigKeys;
+import io.muster.spi.ConfigKey;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the values whose meaning depends on existing files: paths and the cluster name. Data that was stored under the
+ * literal text of such a value, quotes and comment included, keeps that text.
+ */
+public final class ConfigPaths {
+    private static final Pattern VARIABLE =
+            Pattern.compile("\\$[{(]|\\$[A-Z_]{2,}|(?<![^/\\\\])\\$[a-zA-Z]\\w*|%[A-Z_]{3,}%|^~[^/\\\\]");
+
+    private final ConfigValues values;
+
+    ConfigPaths(ConfigValues values) {
+        this.values = values;
+    }
+
+    /** Returns the text that {@link #dataDirectory} reads as this directory. */
+    public static String text(Path directory) {
+        String text = directory.toString();
+        boolean plain =
+                PlainText.of(text).equals(text) && !VARIABLE.matcher(text).find();
+        return plain || !directory.isAbsolute() ? text : directory.toUri().toString();
+    }
+
+    /** Returns the data directory, or null for memory and after an error. */
+    @Nullable
+    Path dataDirectory() {
+        ConfigKey<?> key = StorageKeys.DATA_DIR;
+        String clean = values.text(key);
+        String typed = typed(key, clean);
+        if (typed.equals(ConfigKeys.MEMORY)) {
+            return null;
+        }
+        Path literal = literal(typed);
+        boolean rewritten = !typed.equals(clean)
+                || clean.startsWith("~")
+                || clean.startsWith("file:")
+                || VARIABLE.matcher(clean).find();
+        if (rewritten && literal != null && holdsData(literal)) {
+            values.warning(
+                    1510,
+                    key.name(),
+                    "'" + ConfigText.shown(typed) + "' is taken literally, because " + literal.toAbsolutePath()
+                            + " holds this node's data. Stop the node, move the data and correct the value");
+            return literal;
+        }
+        warnOfComment(key, typed, clean);
+        return clean.equals(ConfigKeys.MEMORY) ? null : path(key, clean);
+    }
+
+    /** Returns the discovery file, or null if none is set and after an error. */
+    @Nullable
+    Path discoveryFile() {
+        ConfigKey<?> key = ClusterKeys.DISCOVERY_FILE;
+        String clean = values.explicit(key);
+        if (clean == null) {
+            return null;
+        }
+        Path literal = literal(typed(key, clean));
+        return literal != null && Files.isRegularFile(literal) ? literal : path(key, clean);
+    }
+
+    /**
+     * Returns the cluster name. Members of an older release compare the literal text, so a node whose data may be from
+     * such a cluster keeps it.
+     */
+    String clusterName(@Nullable Path directory) {
+        ConfigKey<?> key = ClusterKeys.CLUSTER_NAME;
+        String clean = values.text(key);
+        String typed = typed(key, clean);
+        if (!typed.equals(clean) && directory != null && holdsData(directory)) {
+            values.warning(
+                    1510,
+                    key.name(),
+                    "'" + ConfigText.shown(typed) + "' is taken literally, because the data directory may have been"
+                            + " created with that name. Write '" + ConfigText.shown(clean)
+                            + "' once all members run this release");
+            return typed;
+        }
+        warnOfComment(key, typed, clean);
+        if (clean.contains("$")) {
+            values.warning(
+                    1510, key.name(), "'" + ConfigText.shown(clean) + "' is taken literally: '$' is not expanded");
+        }
+        return clean;
+    }
+
+    /** Returns whether a node has already started in a directory. */
+    static boolean holdsData(Path directory) {
+        return Files.exists(directory.resolve("node.id"));
+    }
+
+    private String typed(ConfigKey<?> key, String clean) {
+        String raw = values.raw(key);
+        return raw == null || raw.isBlank() ? clean : raw.strip();
+    }
+
+    private void warnOfComment(ConfigKey<?> key, String typed, String clean) {
+        if (typed.contains("#") && !clean.contains("#")) {
+            values.warning(
+                    1510,
+                    key.name(),
+                    "'" + ConfigText.shown(typed) + "' is read as '" + ConfigText.shown(clean)
+                            + "'. Put a comment on its own line, or quote a value that contains '#'");
+        }
+    }
+
+    private static @Nullable Path literal(String text) {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException e) {
+            return null;
+        }
+    }
+
+    @Nullable
+    Path path(ConfigKey<?> key, String text) {
+        try {
+            if (text.startsWith("file:/")) {
+                return Path.of(URI.create(text.replace(" ", "%20")));
+            }
+            String path = text.startsWith("file:") ? text.substring("file:".length()) : text;
+            Matcher variable = VARIABLE.matcher(path);
+            if (variable.find()) {
+                values.error(
+                        1502,
+                        key,
+                        "'" + ConfigText.shown(text) + "' contains a variable that was not expanded: write the full"
+                                + " path, ~/ for the home directory, or ${NAME} in MicroProfile Config");
+                return null;
+            }
+            return path.startsWith("~") ? Path.of(System.getProperty("user.home"), path.substring(1)) : Path.of(path);
+        } catch (IllegalArgumentException e) {
+            String reason = e instanceof InvalidPathException invalid ? invalid.getReason() : "use file:///path";
+            values.error(1502, key, "'" + ConfigText.shown(text) + "' is not a valid path: " + reason);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.muster.config;
+
+import io.muster.MusterConfig;
+import io.muster.Preset;
+import io.muster.spi.ConfigKey;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Checks the rules between the keys of a parsed configuration. */
+final class ConfigRules {
+    /** The bytes that the log and a frame add to a command. */
+    static final long ENVELOPE_BYTES = 1 << 10;
+
+    private final ConfigValues values;
+
+    ConfigRules(ConfigValues values) {
+        this.values = values;
+    }
+
+    void check(MusterConfig config) {
+        MusterConfig.Limits limits = config.limits();
+        MusterConfig.Storage storage = config.storage();
+        if (limits.frameSize() < limits.commandSize() + (64 << 10)) {
+            values.error(1509, RuntimeKeys.FRAME_SIZE, "must be at least 64 KiB more than muster.limits.command-size");
+        }
+        if (limits.inflightBytes() < limits.commandSize() + ENVELOPE_BYTES) {
+            values.error(
+                    1509, RuntimeKeys.INFLIGHT_BYTES, "must be at least 1 KiB more than muster.limits.command-size");
+        }
+        if (storage.segmentSize() % 4096 != 0) {
+            values.error(1502, StorageKeys.LOG_SEGMENT_SIZE, storage.segmentSize() + " is not a multiple of 4 KiB");
+        }
+        if (storage.segmentSize() / 4 < limits.commandSize() + ENVELOPE_BYTES) {
+            values.error(
+                    1509,
+                    StorageKeys.LOG_SEGMENT_SIZE,
+                    storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
+                            + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
+        }
+        if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
+            values.error(
+                    1509,
+                    RuntimeKeys.SESSION_TIMEOUT,
+                    "must be longer than muster.write.timeout, or a retry may outlive its session");
+        }
+        if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
+            values.error(
+                    1507,
+                    StorageKeys.LOG_FSYNC,
+                    "the production preset requires fsync before acknowledging: use group");
+        }
+        checkPlacement(config);
+        SecurityRules.check(values);
+        KeyCatalog.checkModules(values);
+        checkJsonTypes();
+        checkLeadership(config);
+        checkPeersTogether(config);
+        checkEmpty(config);
+        if (!config.membership().votes()
+                && config.peers().list().stream()
+                        .anyMatch(peer -> config.node().id().equals(peer.id()))) {
+            values.warning(
+                    1510,
+                    ClusterKeys.ROLE.name(),
+                    "muster.peers lists this node: if the initial voters list it too, it will vote."
+                            + " Remove it from their list");
+        }
+        if (config.membership().join() && config.peers().single()) {
+            values.error(
+                    1509,
+                    ClusterKeys.BOOTSTRAP_JOIN,
+                    "there is no node to join: list members in muster.peers, or set muster.discovery.dns"
+                            + " or .file");
+        }
+    }
+
+    /** An empty value is often a variable that a script failed to fill. */
+    private void checkEmpty(MusterConfig config) {
+        Path directory = config.storage().dataDirectory();
+        if (directory != null && values.empty(StorageKeys.DATA_DIR)) {
+            values.warning(1510, StorageKeys.DATA_DIR.name(), "is empty, so the node uses " + directory);
+        }
+        if (!config.peers().single() || values.explicit(ClusterKeys.BOOTSTRAP_EXPECT) != null) {
+            return;
+        }
+        for (ConfigKey<?> key : List.of(
+                ClusterKeys.PEERS,
+                ClusterKeys.DISCOVERY_DNS,
+                ClusterKeys.DISCOVERY_FILE,
+                ClusterKeys.DISCOVERY_SRV,
+                ClusterKeys.DISCOVERY_MULTICAST)) {
+            if (values.faulty(key) || (!values.empty(key) && values.explicit(key) == null)) {
+                continue;
+            }
+            String text = "is empty (as a key or as " + ConfigNames.variable(key) + "), which makes this node a cluster"
+                    + " of one. Give it a value, or set muster.bootstrap.expect=1 to run a single node";
+            if (config.preset() == Preset.PRODUCTION && (directory == null || !ConfigPaths.holdsData(directory))) {
+                values.error(1505, key, text);
+            } else {
+                values.warning(1510, key.name(), text);
+            }
+        }
+    }
+
+    private void checkJsonTypes() {
+        String types = values.explicit(StorageKeys.CODEC_JSON_TYPES);
+        if (types != null
+                && !Stream.of(types.split(",", -1))
+                        .allMatch(name -> name.strip().matches("[\\p{L}\\d_$.]+"))) {
+            values.error(
+                    1502,
+                    StorageKeys.CODEC_JSON_TYPES,
+                    "is not a list of classes. Give full class names, separated by commas");
+        }
+    }
+
+    private void checkPlacement(MusterConfig config) {
+        if (!config.membership().autopilot().deadAfter().isZero() && config.get(ClusterKeys.PLACEMENT_ENABLED)) {
+            values.error(
+                    1509,
+                    ClusterKeys.AUTOPILOT_DEAD_AFTER,
+                    "could remove the last replicas of a placed shard: remove this key");
+        }
+    }
+
+    private void checkLeadership(MusterConfig config) {
+        MusterConfig.Leadership leadership = config.leadership();
+        if (config.peers().single() && leadership.eagerness() == 0) {
+            values.warning(
+                    1510,
+                    ClusterKeys.LEADERSHIP_PREFERENCE.name(),
+                    "no node can lead: this is a single node and an observer, so it will never be ready");
+        }
+        if (leadership.priority() > 0 && leadership.preference() != MusterConfig.Preference.NORMAL) {
+            values.warning(
+                    1510,
+                    ClusterKeys.LEADERSHIP_PRIORITY.name(),
+                    "has no effect: only nodes with muster.leadership.preference=normal have a priority");
+        }
+    }
+
+    /** The JVM keeps addresses for 30 seconds, and for 10 that there are none; some images keep them for ever. */
+    private void checkNameCache() {
+        for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
+            if ("-1".equals(Security.getProperty(property))) {
+                values.warning(
+                        1510,
+                        property,
+                        "this JVM caches host name lookups forever (-1 in its java.security), so it cannot"
+                                + " find a peer whose address changes. Use 30 seconds or less");
+            }
+        }
+    }
+
+    private void checkPeersTogether(MusterConfig config) {
+        MusterConfig.Peers peers = config.peers();
+        if (!peers.single()) {
+            checkNameCache();
+        }
+        if (peers.discovered()
+                && peers.bootstrapExpect() == 0
+                && config.storage().dataDirectory() == null) {
+            values.error(
+                    1506,
+                    ClusterKeys.BOOTSTRAP_EXPECT,
+                    "required with discovery, which supplies only addresses: set the number of initial" + " voters");
+        }
+        if (!peers.list().isEmpty() && peers.bootstrapExpect() > peers.list().size() && !peers.discovered()) {
+            values.error(
+                    1509,
+                    ClusterKeys.BOOTSTRAP_EXPECT,
+                    "expects " + peers.bootstrapExpect() + " nodes, but muster.peers lists "
+                            + peers.list().size() + ": no cluster would ever form");
+        }
+        if (peers.bootstrapExpect() > 0
+                && peers.bootstrapExpect() < peers.list().size()
+                && !peers.discovered()) {
+            values.warning(
+                    1510,
+                    ClusterKeys.BOOTSTRAP_EXPECT.name(),
+                    "has no effect: muster.peers lists " + peers.list().size()
+                            + " nodes, and all of them are initial voters. List only the initial voters, and let"
+                            + " the others join with muster.bootstrap.join=true");
+        }
+        boolean counted = peers.bootstrapExpect() > 0 && !values.faulty(ClusterKeys.PEERS);
+        if (counted && peers.bootstrapExpect() % 2 == 0) {
+            values.warning(
+                    1510,
+                    ClusterKeys.PEERS.name(),
+                    peers.bootstrapExpect() + " voters tolerate no more failures than " + (peers.bootstrapExpect() - 1)
+                            + " do: use an odd number");
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package io.muster.config;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.Preset;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parsers for durations, sizes, numbers and addresses, shared by configuration keys and annotations. On invalid input,
+ * each throws an {@link IllegalArgumentException} that names the accepted formats.
+ */
+public final class ConfigText {
+    private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
+    private static final Pattern PERCENT = Pattern.compile("(\\d{1,9})\\s*%?");
+
+    /** {@link io.muster.wire.HandshakeInfo} takes more. */
+    private static final int LABELS_CHARS_MAX = 512;
+
+    static final int DEFAULT_PORT = 9993;
+
+    private ConfigText() {}
+
+    /** Parses a duration such as {@code 300ms} or {@code PT2S}. */
+    public static Duration duration(String text) {
+        String value = PlainText.of(text);
+        if (value.regionMatches(true, 0, "P", 0, 1)) {
+            try {
+                return Duration.parse(value);
+            } catch (DateTimeParseException e) {
+                throw noDuration(text);
+            }
+        }
+        Matcher matcher = NUMBER_AND_UNIT.matcher(value);
+        if (!matcher.matches()) {
+            throw noDuration(text);
+        }
+        long nanos =
+                switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
+                    case "ms", "msec", "msecs", "milli", "millis", "millisecond", "milliseconds" -> 1_000_000L;
+                    case "s", "sec", "secs", "second", "seconds" -> 1_000_000_000L;
+                    case "m", "min", "mins", "minute", "minutes" -> 60_000_000_000L;
+                    case "h", "hr", "hrs", "hour", "hours" -> 3_600_000_000_000L;
+                    case "d", "day", "days" -> 86_400_000_000_000L;
+                    case "" ->
+                        throw new IllegalArgumentException("'" + value + "' has no unit: write " + value + "ms or "
+                                + value + "s; durations look like 300ms, 2s, 5m, 1h or 7d");
+                    default -> throw noDuration(text);
+                };
+        try {
+            return Duration.ofNanos(new BigDecimal(matcher.group(1))
+                    .multiply(BigDecimal.valueOf(nanos))
+                    .toBigInteger()
+                    .longValueExact());
+        } catch (ArithmeticException e) {
+            throw noDuration(text);
+        }
+    }
+
+    private static IllegalArgumentException noDuration(String text) {
+        return new IllegalArgumentException(
+                "'" + shown(text) + "' is not a duration: use 300ms, 2s, 5m, 1h, 7d, or ISO such as PT0.3S");
+    }
+
+    /** Parses a size such as {@code 8MiB} into bytes. */
+    public static long size(String text) {
+        Matcher matcher = NUMBER_AND_UNIT.matcher(text.strip());
+        if (!matcher.matches()) {
+            throw noSize(text);
+        }
+        long factor =
+                switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
+                    case "", "b", "byte", "bytes" -> 1L;
+                    case "kib", "ki", "kb", "k" -> 1L << 10;
+                    case "mib", "mi", "mb", "m" -> 1L << 20;
+                    case "gib", "gi", "gb", "g" -> 1L << 30;
+                    case "tib", "ti", "tb", "t" -> 1L << 40;
+                    default -> throw noSize(text);
+                };
+        try {
+            return new BigDecimal(matcher.group(1))
+                    .multiply(BigDecimal.valueOf(factor))
+                    .toBigIntegerExact()
+                    .longValueExact();
+        } catch (ArithmeticException e) {
+            throw noSize(text);
+        }
+    }
+
+    private static IllegalArgumentException noSize(String text) {
+        return new IllegalArgumentException(
+                "'" + shown(text) + "' is not a size in bytes: use 512, 64KiB, 8MiB or 1GiB");
+    }
+
+    static long integer(String text) {
+        try {
+            return Long.parseLong(text.strip().replaceAll("(?<=\\d)_(?=\\d)", ""));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("'" + shown(text) + "' is not an integer");
+        }
+    }
+
+    /** Whole percent; the sign may be left out, since {@code 0} is what people write to turn something off. */
+    static long percent(String text) {
+        Matcher matcher = PERCENT.matcher(text.strip());
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException(
+                    "'" + shown(text) + "' is not a percentage: use a whole number such as 5%");
+        }
+        return Long.parseLong(matcher.group(1));
+    }
+
+    static double factor(String text) {
+        try {
+            double value = Double.parseDouble(text.strip());
+            if (Double.isFinite(value)) {
+                return value;
+            }
+        } catch (NumberFormatException e) {
+            // The sentence below says it.
+        }
+        throw new IllegalArgumentException("'" + shown(text) + "' is not a decimal number such as 0.5");
+    }
+
+    /** Parses the address of a peer, whose port defaults to 9993. */
+    public static MusterConfig.Peer peer(String text) {
+        return peer(text, DEFAULT_PORT);
+    }
+
+    /** Reads {@code [id=][tcp://]host[:port]}, with an IPv6 host in brackets. {@code id@} equals {@code id=}. */
+    static MusterConfig.Peer peer(String text, int defaultPort) {
+        String value = withoutScheme(text.strip());
+        int separator = value.indexOf(value.contains("=") ? '=' : '@');
+        String id = separator < 0 ? null : value.substring(0, separator).strip();
+        String address = withoutScheme(value.substring(separator + 1).strip());
+        int colon = address.endsWith("]") ? -1 : address.lastIndexOf(':');
+        String host = colon < 0 ? address : address.substring(0, colon);
+        if (host.startsWith("[") && host.endsWith("]")) {
+            host = host.substring(1, host.length() - 1);
+        } else if (host.indexOf(':') >= 0 || (colon < 0 && host.matches("\\d+"))) {
+            host = "";
+        }
+        if (!validHost(host) || (id != null && !validId(id))) {
+            throw new IllegalArgumentException("'" + shown(text)
+                    + "' is not a peer: use id=host:port or host:port, an IPv6 address in brackets, ids of letters,"
+                    + " digits, '.', '_' and '-'");
+        }
+        return new MusterConfig.Peer(id, host, colon < 0 ? defaultPort : port(address.substring(colon + 1), text));
+    }
+
+    private static String withoutScheme(String address) {
+        return address.replaceFirst("(?i)^tcp://(.*?)/?$", "$1");
+    }
+
+    /** Returns whether a host is this machine's loopback address, without asking the resolver. */
+    static boolean loopback(String host) {
+        return host.matches("(?i)localhost|127\\.\\d+\\.\\d+\\.\\d+|::1|0:0:0:0:0:0:0:1");
+    }
+
+    /** Returns whether a value is a spelling of false. YAML turns {@code off} and {@code no} into {@code false}. */
+    static boolean off(String text) {
+        return text.matches("(?i)false|no|n|off|0|disabled|none|never");
+    }
+
+    /** Returns the choice that a word spells, or null if there is none. */
+    static @Nullable String choice(String text, List<String> choices) {
+        String word = text.toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
+        List<String> meanings =
+                switch (word) {
+                    case "dev" -> List.of("development");
+                    case "test" -> List.of("testing");
+                    case "prod" -> List.of("production");
+                    case "warning" -> List.of("warn");
+                    case "yes", "y", "on", "1", "enabled" -> List.of("true");
+                    // Without forced joining, muster.bootstrap.join is auto.
+                    default -> off(word) ? List.of("false", "off", "auto") : List.of();
+                };
+        return choices.contains(word)
+                ? word
+                : meanings.stream().filter(choices::contains).findFirst().orElse(null);
+    }
+
+    private static int port(String digits, String text) {
+        if (digits.matches("\\d{1,5}")) {
+            int port = Integer.parseInt(digits);
+            if (port >= 1 && port <= 65535) {
+                return port;
+            }
+        }
+        throw new IllegalArgumentException(
+                "port '" + shown(digits) + "' in '" + shown(text) + "': use a number from 1 to 65535");
+    }
+
+    /** Validates labels and drops duplicates. */
+    public static List<String> labels(List<String> items) {
+        List<String> labels = items.stream()
+                .flatMap(item -> Stream.of(item.split(" ", -1)))
+                .distinct()
+                .toList();
+        for (String label : labels) {
+            if (!label.matches("[A-Za-z0-9._:/=-]{1,63}")) {
+                throw new IllegalArgumentException("'" + shown(label)
+                        + "' is not a valid label: use 1 to 63 letters, digits, '.', '_', ':', '/', '=' or '-'");
+            }
+        }
+        int chars = labels.stream().mapToInt(String::length).sum();
+        if (chars > LABELS_CHARS_MAX) {
+            throw new IllegalArgumentException("the labels have " + chars + " characters in total: use at most "
+                    + LABELS_CHARS_MAX + ", because every handshake carries them");
+        }
+        return labels;
+    }
+
+    /** Returns whether a text may be the id of a node. */
+    public static boolean validId(@Nullable String id) {
+        return id != null && id.matches("[A-Za-z0-9._-]{1,128}");
+    }
+
+    /** A name or a literal address; what else may be in it is for the resolver to say, but no separator of ours. */
+    static boolean validHost(String host) {
+        return !host.isBlank()
+                && host.chars()
+                        .noneMatch(c -> Character.isWhitespace(c)
+                                || Character.isISOControl(c)
+                                || "=,/[]@#$;{}\"'".indexOf(c) >= 0);
+    }
+
+    /** What Kubernetes puts into the environment for a service of an unlucky name. */
+    static boolean serviceLink(String text) {
+        return text.matches("(tcp|udp|sctp)://.*");
+    }
+
+    /** A value as a message shows it: never long. */
+    public static String shown(String text) {
+        return text.length() > 60 ? text.substring(0, 60) + "..." : text;
+    }
+
+    /** Returns the default of a key, which must not be computed, as {@link MusterConfig#text} spells it. */
+    public static String canonicalDefault(ConfigKeys.Key key, Preset preset) {
+        String text = key.unset().under(preset);
+        return switch (key.type()) {
+            case INTEGER -> Long.toString(integer(text));
+            case SIZE -> Long.toString(size(text));
+            case PERCENT -> Long.toString(percent(text));
+            case FACTOR -> Double.toString(factor(text));
+            case DURATION -> duration(text).toString();
+            case CHOICE, PATH, TEXT, ADDRESS, PEERS -> text;
+        };
+    }
+}

@@ -1,0 +1,283 @@
+package io.muster.config;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.Preset;
+import io.muster.spi.ConfigKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads typed configuration values and collects their problems, so that startup reports all of them at once. An invalid
+ * value is replaced by its default and reading continues.
+ */
+public final class ConfigValues {
+    /** The byte order mark, read as UTF-8 and as ISO 8859-1. It becomes part of the first key of a file. */
+    private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
+
+    private final Collection<String> names;
+    private final Function<String, @Nullable String> source;
+    private final List<MusterConfig.Problem> errors = new ArrayList<>();
+    private final List<MusterConfig.Problem> warnings = new ArrayList<>();
+    private Preset preset = Preset.PRODUCTION;
+
+    ConfigValues(Function<String, @Nullable String> source, Collection<String> names) {
+        this.names = names;
+        this.source = source;
+    }
+
+    void preset(Preset value) {
+        preset = value;
+    }
+
+    void error(int number, String key, String text) {
+        MusterConfig.Problem problem = new MusterConfig.Problem("MUSTER-" + number, key, text);
+        if (!errors.contains(problem)) {
+            errors.add(problem);
+        }
+    }
+
+    /** Reports a problem that prevents the start, with the code {@code MUSTER-<number>}. */
+    public void error(int number, ConfigKey<?> key, String text) {
+        error(number, key.name(), text);
+    }
+
+    /** Reports an error if a key is set without any of the keys that it depends on. */
+    public void requireOneOf(ConfigKey<?> key, ConfigKey<?>... oneOf) {
+        if (explicit(key) != null && Stream.of(oneOf).allMatch(other -> explicit(other) == null)) {
+            error(
+                    1509,
+                    key,
+                    "needs " + Stream.of(oneOf).map(ConfigKey::name).collect(Collectors.joining(" or "))
+                            + ": set it too, or remove this key");
+        }
+    }
+
+    void warning(int number, String key, String text) {
+        warnings.add(new MusterConfig.Problem("MUSTER-" + number, key, text));
+    }
+
+    /** Whether something is wrong with a value, so that nothing can be said of what it means. */
+    boolean faulty(ConfigKey<?> key) {
+        return errors.stream().anyMatch(problem -> problem.key().equals(key.name()));
+    }
+
+    List<MusterConfig.Problem> errors() {
+        errors.sort(order());
+        return errors;
+    }
+
+    List<MusterConfig.Problem> warnings() {
+        warnings.sort(order());
+        return warnings;
+    }
+
+    private static Comparator<MusterConfig.Problem> order() {
+        return Comparator.comparing(MusterConfig.Problem::code).thenComparing(MusterConfig.Problem::key);
+    }
+
+    /** Returns the value of any name in the source, or null. */
+    @Nullable
+    String lookup(String name) {
+        String value = source.apply(name);
+        // An existing node has its data in the default directory, so that key is reported as a near miss instead.
+        if (value == null && !name.equals(StorageKeys.DATA_DIR.name())) {
+            for (String mark : BYTE_ORDER_MARKS) {
+                if (names.contains(mark + name)) {
+                    return source.apply(mark + name);
+                }
+            }
+        }
+        return value;
+    }
+
+    /** Returns whether a key is present without a value. MicroProfile Config lists such a key but gives no value. */
+    boolean empty(ConfigKey<?> key) {
+        String variable = ConfigNames.variable(key);
+        String exported = names.contains(variable) ? Objects.requireNonNullElse(lookup(variable), "") : null;
+        return explicit(key) == null
+                && (lookup(key.name()) != null
+                        || names.contains(key.name())
+                        || (exported != null && exported.isBlank()));
+    }
+
+    /** Returns the elements of a list. A value on one line overrides elements with their own keys. */
+    List<String> list(ConfigKey<?> key) {
+        String line = explicit(key);
+        List<String> elements = ConfigLists.elements(key, names, this::lookup).stream()
+                .flatMap(element -> ConfigLists.split(element).stream())
+                .toList();
+        // Some YAML sources also give a list of maps as one value in their own syntax.
+        if (line == null || (!elements.isEmpty() && line.contains("{"))) {
+            return elements;
+        }
+        List<String> items = ConfigLists.split(line);
+        if (!items.containsAll(elements)) {
+            warning(1510, key.name(), "is set as one value, which overrides the elements that have their own keys");
+        }
+        return items;
+    }
+
+    /** Returns the value as typed, even if it is blank, or null if there is none. */
+    @Nullable
+    String raw(ConfigKey<?> key) {
+        String value = lookup(key.name());
+        boolean address = key.definition().type() == ConfigKeys.Type.PEERS
+                || key.definition().type() == ConfigKeys.Type.ADDRESS;
+        if (value != null && !address && !key.definition().secret() && ConfigText.serviceLink(value)) {
+            error(
+                    1511,
+                    key,
+                    "'" + ConfigText.shown(value) + "' looks like a Kubernetes service link: set enableServiceLinks:"
+                            + " false in the pod, or rename the service");
+            return null;
+        }
+        return value;
+    }
+
+    /** Returns the value without quotes and comment, or null if it is blank or not set. */
+    public @Nullable String explicit(ConfigKey<?> key) {
+        String value = raw(key);
+        if (value == null) {
+            return null;
+        }
+        // In a list of several lines, a comment ends with its line.
+        String clean = PlainText.of(value.strip().contains("\n") ? value.replaceAll("(?m)(^|\\s)#.*$", "") : value);
+        return clean.isEmpty() ? null : clean;
+    }
+
+    /** A set value, or its default. */
+    String text(ConfigKey<?> key) {
+        String value = explicit(key);
+        return value == null ? key.definition().unset().under(preset) : value;
+    }
+
+    String choice(ConfigKey<?> key) {
+        String value = explicit(key);
+        if (value == null) {
+            return key.definition().unset().under(preset);
+        }
+        String word = ConfigText.choice(value, key.definition().choices());
+        if (word != null) {
+            return word;
+        }
+        error(
+                1502,
+                key,
+                "'" + ConfigText.shown(value) + "' is not one of "
+                        + String.join(", ", key.definition().choices()));
+        return key.definition().unset().under(preset);
+    }
+
+    long integer(ConfigKey<?> key) {
+        return number(key, ConfigText::integer);
+    }
+
+    long size(ConfigKey<?> key) {
+        return number(key, ConfigText::size);
+    }
+
+    /** A size with a default that depends on others. */
+    long size(ConfigKey<?> key, long computed) {
+        return number(key, ConfigText::size, computed);
+    }
+
+    long percent(ConfigKey<?> key) {
+        return number(key, text -> ConfigText.off(text) ? 0 : ConfigText.percent(text));
+    }
+
+    Duration duration(ConfigKey<?> key) {
+        return duration(key, ConfigText.duration(key.definition().unset().under(preset)));
+    }
+
+    /** Returns a duration that can be switched off, or zero if it is off or not set. */
+    Duration durationOrNever(ConfigKey<?> key) {
+        String value = explicit(key);
+        return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);
+    }
+
+    /** A duration with a default that depends on others. */
+    Duration duration(ConfigKey<?> key, Duration computed) {
+        String value = explicit(key);
+        if (value == null) {
+            return computed;
+        }
+        try {
+            Duration duration = ConfigText.duration(value);
+            if (duration.compareTo(Duration.ofMillis(key.definition().low())) >= 0
+                    && duration.compareTo(Duration.ofMillis(key.definition().high())) <= 0) {
+                return duration;
+            }
+            Duration max = Duration.ofMillis(key.definition().high());
+            error(
+                    1502,
+                    key,
+                    "'" + ConfigText.shown(value) + "' is out of range: use "
+                            + key.definition().low() + "ms to "
+                            + (max.toDays() > 0 ? max.toDays() + "d" : max.toHours() + "h"));
+        } catch (IllegalArgumentException e) {
+            error(1502, key, String.valueOf(e.getMessage()));
+        }
+        return computed;
+    }
+
+    double factor(ConfigKey<?> key) {
+        double unset = ConfigText.factor(key.definition().unset().under(preset));
+        String value = explicit(key);
+        if (value == null) {
+            return unset;
+        }
+        try {
+            double factor = ConfigText.factor(value);
+            if (factor >= key.definition().low() && factor <= key.definition().high()) {
+                return factor;
+            }
+            error(1502, key, outOfRange(value, key));
+        } catch (IllegalArgumentException e) {
+            error(1502, key, String.valueOf(e.getMessage()));
+        }
+        return unset;
+    }
+
+    private long number(ConfigKey<?> key, Function<String, Long> parser) {
+        return number(key, parser, parser.apply(key.definition().unset().under(preset)));
+    }
+
+    /** A number with a default that depends on others. */
+    long integer(ConfigKey<?> key, long computed) {
+        return number(key, ConfigText::integer, computed);
+    }
+
+    private long number(ConfigKey<?> key, Function<String, Long> parser, long unset) {
+        String value = explicit(key);
+        if (value == null) {
+            return unset;
+        }
+        try {
+            long number = parser.apply(value);
+            if (number >= key.definition().low() && number <= key.definition().high()) {
+                return number;
+            }
+            error(1502, key, outOfRange(value, key));
+        } catch (IllegalArgumentException e) {
+            error(1502, key, String.valueOf(e.getMessage()));
+        }
+        return unset;
+    }
+
+    private static String outOfRange(String value, ConfigKey<?> key) {
+        return "'" + ConfigText.shown(value) + "' is out of range: use "
+                + key.definition().low() + " to " + key.definition().high()
+                + (key.definition().type() == ConfigKeys.Type.SIZE
+                        ? " bytes"
+                        : key.definition().type() == ConfigKeys.Type.PERCENT ? " percent" : "");
+    }
+}

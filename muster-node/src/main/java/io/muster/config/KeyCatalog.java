@@ -1,0 +1,58 @@
+package io.muster.config;
+
+import io.muster.spi.ConfigKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of the node and of all other modules. */
+public final class KeyCatalog {
+    private static final List<ModuleKeys> MODULES = Stream.of(OptionalModule.values())
+            .map(module -> module.load(KeyCatalog.class.getClassLoader()))
+            .toList();
+    private static final List<ConfigKey<?>> ALL = collect();
+
+    private KeyCatalog() {}
+
+    private static List<ConfigKey<?>> collect() {
+        List<ConfigKey<?>> keys = new ArrayList<>();
+        Stream.of(ClusterKeys.KEYS, StorageKeys.KEYS, RuntimeKeys.KEYS, SecurityKeys.KEYS)
+                .forEach(declared -> keys.addAll(declared.all()));
+        MODULES.forEach(module -> keys.addAll(module.keys()));
+        return List.copyOf(keys);
+    }
+
+    /** Returns the keys with fixed names, in the order of the manual. */
+    public static List<ConfigKey<?>> all() {
+        return ALL;
+    }
+
+    /** Returns the key with a fixed name, if there is one. */
+    public static Optional<ConfigKey<?>> find(String name) {
+        return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
+    }
+
+    /** Returns the key for a name with a part that the user chooses, such as that of a queue, or null. */
+    public static @Nullable ConfigKey<?> familyKey(String name) {
+        for (ModuleKeys module : MODULES) {
+            ConfigKey<?> key = module.familyKey(name);
+            if (key != null) {
+                return key;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the keys whose values have no record component of their own. */
+    static List<ConfigKey<?>> withoutComponent() {
+        return ALL.stream()
+                .filter(key -> !(key instanceof DeclaredKey<?> declared && declared.inComponent()))
+                .toList();
+    }
+
+    static void checkModules(ConfigValues values) {
+        MODULES.forEach(module -> module.check(values));
+    }
+}

@@ -1,0 +1,155 @@
+package io.muster.config;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.spi.ConfigKey;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Builds typed keys, and lists them in the order of their declaration. Not thread-safe while keys are added. */
+public final class KeyDeclarations {
+    private static final List<String> BOOLEANS = List.of("true", "false");
+
+    private final List<ConfigKey<?>> keys = new ArrayList<>();
+
+    /** Returns the keys declared so far. */
+    public List<ConfigKey<?>> all() {
+        return List.copyOf(keys);
+    }
+
+    /** Starts a key whose value is any text. */
+    public Builder<String> text(String name) {
+        return start(name, ConfigKeys.Type.TEXT, 0, 0, List.of(), text -> text);
+    }
+
+    /** Starts a key whose value names a file or directory. */
+    public Builder<Path> path(String name) {
+        return start(name, ConfigKeys.Type.PATH, 0, 0, List.of(), Path::of);
+    }
+
+    /** Starts a key whose value is true or false. */
+    public Builder<Boolean> flag(String name) {
+        return start(
+                name, ConfigKeys.Type.CHOICE, 0, 0, BOOLEANS, text -> "true".equals(ConfigText.choice(text, BOOLEANS)));
+    }
+
+    /** Starts a key whose value is one of the given words. */
+    public Builder<String> choice(String name, String... words) {
+        return start(name, ConfigKeys.Type.CHOICE, 0, 0, List.of(words), text -> text);
+    }
+
+    /** Starts a key whose value is an integer in an inclusive range. */
+    public Builder<Integer> integer(String name, int min, int max) {
+        return start(
+                name, ConfigKeys.Type.INTEGER, min, max, List.of(), text -> Math.toIntExact(ConfigText.integer(text)));
+    }
+
+    /** Starts a key whose value is a number of bytes in an inclusive range, such as {@code 1KiB} to {@code 1GiB}. */
+    public Builder<Long> size(String name, String min, String max) {
+        return start(
+                name, ConfigKeys.Type.SIZE, ConfigText.size(min), ConfigText.size(max), List.of(), ConfigText::size);
+    }
+
+    /** Starts a key whose value is a duration from a millisecond to a year, so that its nanoseconds fit a long. */
+    public Builder<Duration> duration(String name) {
+        return duration(name, "1ms", "366d");
+    }
+
+    /** Starts a key whose value is a duration in an inclusive range. */
+    public Builder<Duration> duration(String name, String min, String max) {
+        long low = ConfigText.duration(min).toMillis();
+        long high = ConfigText.duration(max).toMillis();
+        return start(name, ConfigKeys.Type.DURATION, low, high, List.of(), ConfigText::duration);
+    }
+
+    Builder<Double> factor(String name, int min, int max) {
+        return start(name, ConfigKeys.Type.FACTOR, min, max, List.of(), ConfigText::factor);
+    }
+
+    Builder<Long> percent(String name, int min, int max) {
+        return start(name, ConfigKeys.Type.PERCENT, min, max, List.of(), ConfigText::percent);
+    }
+
+    Builder<String> address(String name) {
+        return start(name, ConfigKeys.Type.ADDRESS, 0, 0, List.of(), text -> text);
+    }
+
+    Builder<String> peers(String name) {
+        return start(name, ConfigKeys.Type.PEERS, 0, 0, List.of(), text -> text);
+    }
+
+    private <T> Builder<T> start(
+            String name, ConfigKeys.Type type, long low, long high, List<String> choices, Function<String, T> parser) {
+        return new Builder<>(
+                (unset, meaning) -> new ConfigKeys.Key(name, type, low, high, choices, unset, meaning),
+                false,
+                (config, key) -> parser.apply(
+                        config.beans().getOrDefault(name, key.unset().under(config.preset()))));
+    }
+
+    /** A key under construction. It needs a default or {@link #optional}, and ends with {@link #describe}. */
+    public final class Builder<T> {
+        private final BiFunction<ConfigKeys.Default, String, ConfigKeys.Key> definition;
+        private final boolean inComponent;
+        private final BiFunction<MusterConfig, ConfigKeys.Key, T> reader;
+        private ConfigKeys.@Nullable Default unset;
+
+        private Builder(
+                BiFunction<ConfigKeys.Default, String, ConfigKeys.Key> definition,
+                boolean inComponent,
+                BiFunction<MusterConfig, ConfigKeys.Key, T> reader) {
+            this.definition = definition;
+            this.inComponent = inComponent;
+            this.reader = reader;
+        }
+
+        /** Binds the key to the record component that {@link ConfigReader} fills from it, so that both always agree. */
+        <U> Builder<U> component(Function<MusterConfig, U> accessor) {
+            return new Builder<>(definition, true, (config, key) -> accessor.apply(config));
+        }
+
+        /** Sets the default for all presets. */
+        public Builder<T> byDefault(String value) {
+            return byDefault(value, value, value);
+        }
+
+        /** Sets the default for each preset. */
+        public Builder<T> byDefault(String development, String testing, String production) {
+            unset = new ConfigKeys.Default(development, testing, production, false);
+            return this;
+        }
+
+        /** Describes, for the manual, a default that depends on other values. */
+        Builder<T> computedDefault(String description) {
+            unset = new ConfigKeys.Default(description, description, description, true);
+            return this;
+        }
+
+        /** Makes the value empty if the key is not set. */
+        public Builder<Optional<T>> optional() {
+            return optional("none");
+        }
+
+        /** Makes the value empty if the key is not set, and describes for the manual what applies then. */
+        public Builder<Optional<T>> optional(String fallback) {
+            BiFunction<MusterConfig, ConfigKeys.Key, Optional<T>> ifSet = (config, key) ->
+                    config.beans().containsKey(key.name()) ? Optional.of(reader.apply(config, key)) : Optional.empty();
+            return new Builder<>(definition, false, ifSet).computedDefault(fallback);
+        }
+
+        /** Completes the key with its description in the manual, and adds it to the list. */
+        public ConfigKey<T> describe(String meaning) {
+            ConfigKeys.Default chosen = Objects.requireNonNull(unset, "a key needs byDefault() or optional()");
+            ConfigKey<T> key = new DeclaredKey<>(definition.apply(chosen, meaning), inComponent, reader);
+            keys.add(key);
+            return key;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.muster.config;
+
+import java.util.AbstractMap;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** An unmodifiable map of configuration values, sorted by key, whose {@code toString} hides secrets. */
+public final class MaskedValues extends AbstractMap<String, String> {
+    private final Map<String, String> values;
+
+    /** Copies the values. */
+    public MaskedValues(Map<String, String> values) {
+        this.values = Collections.unmodifiableMap(new TreeMap<>(values));
+    }
+
+    /** Returns whether the key with this name holds a secret, password or token. */
+    public static boolean isSecret(String name) {
+        return name.matches(".*[.-](secret|password|token|api-key|webhook-url)s?");
+    }
+
+    @Override
+    public Set<Map.Entry<String, String>> entrySet() {
+        return values.entrySet();
+    }
+
+    @Override
+    public String toString() {
+        Map<String, String> shown = new TreeMap<>(values);
+        shown.replaceAll((name, value) -> isSecret(name) ? "***" : value);
+        return shown.toString();
+    }
+}

@@ -1,0 +1,101 @@
+package io.muster.config;
+
+import io.muster.MusterConfig;
+import io.muster.spi.ConfigKey;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The configuration keys for the data directory, the log, snapshots and backup files. */
+public final class StorageKeys {
+    static final KeyDeclarations KEYS = new KeyDeclarations();
+
+    public static final ConfigKey<Long> SNAPSHOT_ENTRIES = KEYS.integer("muster.snapshot.entries", 1, Integer.MAX_VALUE)
+            .component(config -> config.snapshots().entries())
+            .byDefault("100000")
+            .describe("Takes a snapshot after this many entries, or earlier if one of the next three keys triggers"
+                    + " one.");
+
+    public static final ConfigKey<Long> SNAPSHOT_BYTES = KEYS.size("muster.snapshot.bytes", "64KiB", "1TiB")
+            .component(config -> config.snapshots().bytes())
+            .byDefault("256MiB")
+            .describe("Takes a snapshot after this many bytes of entries.");
+
+    public static final ConfigKey<Integer> SNAPSHOT_LOG_RATIO = KEYS.integer("muster.snapshot.log-ratio", 1, 1000)
+            .component(config -> config.snapshots().logRatio())
+            .byDefault("4")
+            .describe("Takes a snapshot when the entries reach this multiple of the last snapshot's size, and at"
+                    + " least 16 MiB.");
+
+    public static final ConfigKey<Duration> SNAPSHOT_INTERVAL = KEYS.duration("muster.snapshot.interval")
+            .component(config -> config.snapshots().interval())
+            .byDefault("1h")
+            .describe("Takes a snapshot after this time if anything has changed.");
+
+    public static final ConfigKey<Long> SNAPSHOT_THROTTLE = KEYS.size("muster.snapshot.throttle", "64KiB", "1TiB")
+            .component(config -> config.snapshots().throttle())
+            .byDefault("64MiB")
+            .describe("Maximum bytes per second at which a node fetches a snapshot from a peer.");
+
+    public static final ConfigKey<Integer> SNAPSHOT_COMPRESSION = KEYS.integer("muster.snapshot.compression", 0, 9)
+            .byDefault("0")
+            .describe("Level at which this node [compresses its snapshot"
+                    + " files](operations.md#compressing-snapshots): 0 for none, 1 (fastest) to 9 (smallest).");
+
+    public static final ConfigKey<Long> COMPACTION_RETAIN_ENTRIES = KEYS.integer(
+                    "muster.compaction.retain-entries", 0, Integer.MAX_VALUE)
+            .component(config -> config.snapshots().retain())
+            .byDefault("1000")
+            .describe("Entries kept in the log before a snapshot, so that followers that lag slightly need no"
+                    + " snapshot.");
+
+    public static final ConfigKey<Optional<Path>> DATA_DIR = KEYS.path("muster.data.dir")
+            .component(config -> Optional.ofNullable(config.storage().dataDirectory()))
+            .byDefault("./data/muster", "memory:", "./data/muster")
+            .describe("Data directory of this node only; locked and marked with its id. `memory:` persists nothing.");
+
+    public static final ConfigKey<MusterConfig.Fsync> LOG_FSYNC = KEYS.choice("muster.log.fsync", "group", "os")
+            .component(config -> config.storage().fsync())
+            .byDefault("group", "os", "group")
+            .describe("`group`: one fsync for all pending writes before any is acknowledged. `os`: no fsync, so a"
+                    + " power failure may lose acknowledged writes; rejected under the production preset.");
+
+    public static final ConfigKey<Long> LOG_SEGMENT_SIZE = KEYS.size("muster.log.segment-size", "32KiB", "1GiB")
+            .component(config -> config.storage().segmentSize())
+            .byDefault("64MiB")
+            .describe("Size of a log file: a multiple of 4 KiB, and at least four times the command size.");
+
+    // The maximum stays well below 100%, so that the warning can end.
+    public static final ConfigKey<Integer> DISK_LOW_WATERMARK = KEYS.percent("muster.disk.low-watermark", 0, 90)
+            .component(config -> config.storage().lowWatermark())
+            .byDefault("5%")
+            .describe("The node warns, but keeps running, while less than this share of the log's disk is free."
+                    + " `0%` disables the warning.");
+
+    public static final ConfigKey<List<String>> GROUPS_RETIRED = KEYS.text("muster.groups.retired")
+            .component(config -> config.storage().retired())
+            .byDefault("")
+            .describe("Comma-separated groups whose beans were permanently removed. Startup deletes their data,"
+                    + " which would otherwise block log compaction. Use the same value on all members.");
+
+    public static final ConfigKey<Optional<String>> CODEC_JSON_TYPES = KEYS.text("muster.codec.json-types")
+            .optional()
+            .describe("Full names of classes, separated by commas, that are stored as if they had `@StoredAsJson`."
+                    + " It must be the same on all nodes.");
+
+    public static final ConfigKey<Integer> BACKUP_COMPRESSION = KEYS.integer("muster.backup.compression", 0, 9)
+            .byDefault("0")
+            .describe("Level at which this node compresses its backups: 0 for none, 1 (fastest) to 9 (smallest).");
+
+    public static final ConfigKey<Optional<Path>> BACKUP_KEY_FILE = KEYS.path("muster.backup.key-file")
+            .optional()
+            .describe("File of the keys that [encrypt and decrypt backups](backup.md#compression-and-encryption).");
+
+    public static final ConfigKey<Optional<Path>> RESTORE_FROM = KEYS.path("muster.restore.from")
+            .optional()
+            .describe("Backup file that a new cluster [restores](backup.md#restoring). Set it on all nodes. A node"
+                    + " that has data ignores it.");
+
+    private StorageKeys() {}
+}

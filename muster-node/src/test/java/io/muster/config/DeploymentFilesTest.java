@@ -1,0 +1,122 @@
+package io.muster.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.muster.MusterNode;
+import io.muster.Preset;
+import io.muster.spi.ConfigKey;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the files in {@code config/deploy} with the keys and metrics that Muster has. */
+class DeploymentFilesTest {
+    private static final Path FILES = Path.of("../config/deploy");
+
+    private static Set<String> find(String regex, Path... files) throws IOException {
+        Set<String> found = new TreeSet<>();
+        for (Path file : files) {
+            Pattern.compile(regex)
+                    .matcher(Files.readString(file))
+                    .results()
+                    .forEach(match -> found.add(match.group(1)));
+        }
+        assertFalse(found.isEmpty(), regex);
+        return found;
+    }
+
+    @Test
+    void everyVariableAndKeyIsInTheCatalog() throws IOException {
+        Set<String> names = find(
+                "(MUSTER_[A-Z_]+|(?<![\\w/-])muster(\\.[a-z][a-z-]*)+)",
+                FILES.resolve("Dockerfile"),
+                FILES.resolve("compose.yaml"),
+                FILES.resolve("kubernetes.yaml"),
+                FILES.resolve("alerts.yaml"));
+        for (ConfigKey<?> key : KeyCatalog.all()) {
+            names.remove(key.name());
+            names.remove(ConfigNames.variable(key));
+        }
+        assertEquals(Set.of(), names);
+    }
+
+    @Test
+    void everyMetricExistsOnARunningNode() throws IOException {
+        Set<String> names =
+                find("(muster_[a-z_]+)", FILES.resolve("alerts.yaml"), FILES.resolve("grafana-dashboard.json"));
+        // MetricsCatalogRealTimeTest compares the page's catalog with a whole cluster.
+        String prose =
+                Files.readString(Path.of("../src/site/markdown/telemetry.md")).split("## Catalog", -1)[0];
+        Pattern.compile("muster_[a-z_]+").matcher(prose).results().forEach(name -> names.add(name.group()));
+        // Only a node with a certificate has this one.
+        names.remove("muster_tls_certificate_expiry_seconds");
+        // This module cannot start the services, which add metrics of their own.
+        try (Stream<Path> sources = Files.walk(Path.of("../muster-services/src/main/java"))) {
+            names.removeAll(find(
+                    "\"(muster_[a-z_]+)", sources.filter(Files::isRegularFile).toArray(Path[]::new)));
+        }
+        try (MusterNode node = MusterNode.builder()
+                .preset(Preset.TESTING)
+                .nodeId("n1")
+                .port(0)
+                .memory()
+                .property("muster.auth.secret", "a secret for the deployment test only")
+                .start()) {
+            for (String metric : node.metrics().keySet()) {
+                names.remove(metric.replaceFirst("\\{.*", ""));
+                names.remove(metric.replaceFirst("_count$", ""));
+            }
+        }
+        assertEquals(Set.of(), names);
+    }
+
+    @Test
+    @Tag("deep")
+    @Tag("external")
+    void promtoolAcceptsTheRulesAndTheQueries(@TempDir Path temp) throws Exception {
+        Optional<Path> promtool = Stream.of(
+                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, "promtool"))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(promtool.isPresent(), "promtool is not on the PATH, so the alert rules were not checked");
+        StringBuilder queries = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
+        for (String query : find("\"expr\": (\".*\"), \"legendFormat", FILES.resolve("grafana-dashboard.json"))) {
+            queries.append("  - record: panel\n    expr: ")
+                    .append(query.replace("$__rate_interval", "1m"))
+                    .append('\n');
+        }
+        Path dashboard = Files.writeString(temp.resolve("dashboard.yaml"), queries);
+        run(temp, promtool.get(), "check", "rules", FILES.resolve("alerts.yaml"));
+        run(temp, promtool.get(), "check", "rules", dashboard);
+        run(temp, promtool.get(), "test", "rules", "src/test/resources/deploy/alerts-test.yaml");
+    }
+
+    private static void run(Path temp, Object... command) throws Exception {
+        Path output = temp.resolve("output");
+        Process process = new ProcessBuilder(
+                        Stream.of(command).map(String::valueOf).toList())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertTrue(process.waitFor(30, TimeUnit.SECONDS));
+            assertEquals(0, process.exitValue(), Files.readString(output));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
