@@ -90,7 +90,6 @@
     <guava.version>33.4.8-jre</guava.version>
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jcstress.version>0.16</jcstress.version>
     <weld.version>5.1.2.Final</weld.version>
     <weld-junit5.version>4.0.3.Final</weld-junit5.version>
     <smallrye-config.version>3.17.2</smallrye-config.version>

@@ -53,19 +53,7 @@
   </dependencies>
 
   <profiles>
-    <!-- The class path of races.sh. -->
-    <profile>
-      <id>races</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jcstress</groupId>
-          <artifactId>jcstress-core</artifactId>
-          <version>${jcstress.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <!-- Looks for inputs that break something; see contributing.md. A build only replays those that were found. -->
+    <!-- Runs the fuzzer; see contributing.md. The default build only replays its corpus. -->
     <profile>
       <id>fuzz</id>
       <dependencies>
