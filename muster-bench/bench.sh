@@ -5,6 +5,9 @@
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh recovery [GiB]      time for a node to open its log
 #   bench.sh state [GiB]         time to write, fetch and restore a state larger than the heap
+#   bench.sh log                 appends to the log, with and without fsync
+#   bench.sh snapshot [MiB]      writing and reading a snapshot file with a small heap
+#   bench.sh capture [entries]   CPU time to capture, write and read the state of a bean
 #   bench.sh simulator [seconds] simulated seconds per second on one core
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 #   bench.sh divergence          write throughput with and without the comparison of replicas
@@ -43,6 +46,9 @@ case "${1:-peers}" in
     peers) program=compare.Comparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     recovery) program=RecoveryBenchmark ;;
+    log) program=LogSpeed ;;
+    snapshot) program=SnapshotSpeed; flags="-Xmx24m -XX:MaxDirectMemorySize=8m" ;;
+    capture) program=StateSpeed; flags=-Xmx4g ;;
     groups) program=GroupsBenchmark ;;
     divergence) program=DivergenceBenchmark ;;
     tls) program=TlsBenchmark ;;

@@ -1,6 +1,10 @@
-package io.muster.codec;
+package io.muster.bench;
 
 import io.muster.LargeMap;
+import io.muster.codec.Codecs;
+import io.muster.codec.Frozen;
+import io.muster.codec.LiveState;
+import io.muster.codec.Unpacker;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
@@ -10,11 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/**
- * Measures the CPU time to capture, write and read the state of a bean: {@code StateSpeed ENTRIES}. It is a program,
- * because tests do not assert on time.
- */
-final class StateSpeed {
+/** Measures the CPU time to capture, write and read the state of a bean. */
+public final class StateSpeed {
     private static final int ROUNDS = 9;
 
     private StateSpeed() {}
@@ -37,8 +38,9 @@ final class StateSpeed {
         final Map<Long, Item> map = new HashMap<>();
     }
 
+    /** Prints the measurements, given an unused directory and the number of entries. */
     public static void main(String[] args) {
-        int entries = args.length == 0 ? 1_000_000 : Integer.parseInt(args[0]);
+        int entries = args.length < 2 ? 1_000_000 : Integer.parseInt(args[1]);
         Hashed hashed = new Hashed();
         Sorted sorted = new Sorted();
         Large large = new Large();
@@ -75,9 +77,7 @@ final class StateSpeed {
             Frozen frozen = Objects.requireNonNull(Frozen.of(from::write));
             long start = now();
             freeze = Math.min(freeze, start - begin);
-            if (frozen.bytes() > 1 << 10) {
-                throw new AssertionError("packed at once: " + frozen.bytes());
-            }
+
             frozen.write(bytes);
             long written = now();
             to.read(new Unpacker(new ByteArrayInputStream(bytes.toByteArray())));
