@@ -6,6 +6,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
@@ -32,8 +33,8 @@ import javax.net.ssl.SSLException;
  * must carry a request id. A failure becomes one of Muster's exceptions.
  */
 final class Server {
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final ExponentialBackoff BACKOFF =
+            ExponentialBackoff.doubling(Duration.ofMillis(20), Duration.ofMillis(500));
     private static final int CAUSES_MAX = 10;
     private static final Set<Status.Code> TRANSIENT = Set.of(
             Status.Code.RESOURCE_EXHAUSTED,
@@ -104,7 +105,7 @@ final class Server {
         long deadline = Waits.deadline(host, timeout);
         boolean lost = false;
         StatusRuntimeException previous = null;
-        for (Duration pause = FIRST_PAUSE; ; pause = Waits.min(pause.multipliedBy(2), LONGEST_PAUSE)) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 return Optional.of(request.apply(stub(Waits.left(host, deadline))));
             } catch (StatusRuntimeException e) {
@@ -120,7 +121,7 @@ final class Server {
                     return Optional.empty();
                 }
                 lost |= code != Status.Code.RESOURCE_EXHAUSTED;
-                if (!repeatable(e) || !waitFor(pause, deadline)) {
+                if (!repeatable(e) || !waitFor(BACKOFF.after(attempt), deadline)) {
                     throw translate(
                             code == Status.Code.DEADLINE_EXCEEDED && previous != null ? previous : e,
                             lost ? whenLost : ServiceException.Reason.UNAVAILABLE);

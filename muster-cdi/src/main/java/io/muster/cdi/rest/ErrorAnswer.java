@@ -7,9 +7,11 @@ import io.muster.MusterException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
 import io.muster.StorageException;
+import io.muster.service.internal.json.Json;
 import io.muster.service.management.internal.HttpStatus;
 import io.muster.service.management.internal.Redaction;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,17 +40,16 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
         if (failure instanceof NotLeaderException notLeader) {
             notLeader.leaderId().ifPresent(leader -> headers.put("Muster-Leader", leader));
         }
-        String body = new Json()
-                .text("code", failure.code())
-                .text(
-                        "outcome",
-                        failure instanceof ApplicationFailedException
-                                ? APPLIED
-                                : failure.outcome().name())
-                .text("message", message(failure))
-                .text("commandId", failure.commandId().map(CommandId::toString).orElse(null))
-                .toString();
-        return new ErrorAnswer(status, headers, body);
+        Map<String, @Nullable Object> body = new LinkedHashMap<>();
+        body.put("code", failure.code());
+        body.put(
+                "outcome",
+                failure instanceof ApplicationFailedException
+                        ? APPLIED
+                        : failure.outcome().name());
+        body.put("message", message(failure));
+        body.put("commandId", failure.commandId().map(CommandId::toString));
+        return new ErrorAnswer(status, headers, Json.write(body));
     }
 
     /** The text of a node that has halted or cannot store may name its files; that of the application stays whole. */

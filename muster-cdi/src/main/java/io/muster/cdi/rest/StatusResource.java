@@ -3,6 +3,7 @@ package io.muster.cdi.rest;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
+import io.muster.service.internal.json.Json;
 import io.muster.service.management.internal.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -13,8 +14,8 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,38 +65,40 @@ public class StatusResource {
     }
 
     static String json(ClusterStatus status) {
-        List<Json> members = new ArrayList<>();
-        for (Member member : status.members()) {
-            members.add(new Json()
-                    .text("id", member.id())
-                    .text("address", member.address())
-                    .bool("voter", member.voter())
-                    .text("role", member.role().name())
-                    .text("state", member.state().name())
-                    .number("lag", member.lag())
-                    .number("lastContactMillis", member.lastContactMillis())
-                    .texts("labels", member.labels().stream().sorted().toList()));
-        }
-        Json json = new Json()
-                .text("nodeId", status.nodeId())
-                .text("role", status.role())
-                .number("term", status.term())
-                .text("leaderId", status.leaderId())
-                .list("members", members)
-                .number("commitIndex", status.commitIndex())
-                .number("appliedIndex", status.appliedIndex())
-                .number("lastIndex", status.lastIndex())
-                .number("snapshotIndex", status.snapshotIndex())
-                // As text: a number of 64 bits does not survive a JSON reader that keeps doubles.
-                .text("digest", "%016x".formatted(status.digest()))
-                .text("group", status.group())
-                .text("phase", status.phase().name())
-                .number("lagMillis", status.lagMillis())
-                .number("quorumContactMillis", status.quorumContactMillis())
-                .text("reason", status.reason() == null ? null : Redaction.withoutPaths(status.reason()));
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("nodeId", status.nodeId());
+        json.put("role", status.role());
+        json.put("term", status.term());
+        json.put("leaderId", status.leaderId());
+        json.put(
+                "members", status.members().stream().map(StatusResource::fields).toList());
+        json.put("commitIndex", status.commitIndex());
+        json.put("appliedIndex", status.appliedIndex());
+        json.put("lastIndex", status.lastIndex());
+        json.put("snapshotIndex", status.snapshotIndex());
+        // As text: a number of 64 bits does not survive a JSON reader that keeps doubles.
+        json.put("digest", "%016x".formatted(status.digest()));
+        json.put("group", status.group());
+        json.put("phase", status.phase());
+        json.put("lagMillis", status.lagMillis());
+        json.put("quorumContactMillis", status.quorumContactMillis());
+        json.put("reason", status.reason() == null ? null : Redaction.withoutPaths(status.reason()));
         if (status.warning() != null) {
-            json.text("warning", Redaction.withoutPaths(status.warning()));
+            json.put("warning", Redaction.withoutPaths(status.warning()));
         }
-        return json.toString();
+        return Json.write(json);
+    }
+
+    private static Map<String, @Nullable Object> fields(Member member) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("id", member.id());
+        json.put("address", member.address());
+        json.put("voter", member.voter());
+        json.put("role", member.role());
+        json.put("state", member.state());
+        json.put("lag", member.lag());
+        json.put("lastContactMillis", member.lastContactMillis());
+        json.put("labels", member.labels().stream().sorted().toList());
+        return json;
     }
 }

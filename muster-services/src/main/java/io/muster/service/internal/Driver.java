@@ -25,7 +25,8 @@ public final class Driver {
     /** The longest time between two steps. */
     public static final Duration IDLE = Duration.ofSeconds(1);
 
-    private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
+    /** The pause before a call that the node has refused is repeated. */
+    public static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
 
     private final Host host;
     private final String name;

@@ -1,14 +1,12 @@
 package io.muster.service.collection.internal;
 
-import io.muster.CommandRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.MalformedValueException;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.TypeNames;
-import java.lang.invoke.MethodType;
+import io.muster.service.internal.UserValues;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -42,18 +40,10 @@ final class Element<T> {
     private final String name;
 
     Element(Codecs codecs, Type type, String role) {
-        Type boxed = type instanceof Class<?> plain ? box(plain) : type;
+        Type boxed = UserValues.boxed(type);
         this.name = TypeNames.of(boxed);
-        try {
-            this.codec = codecs.of(boxed, "its " + role);
-        } catch (NotEncodableException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+        this.codec = UserValues.codec(codecs, boxed, "its " + role);
         this.raw = rawOf(boxed);
-    }
-
-    private static Class<?> box(Class<?> type) {
-        return MethodType.methodType(type).wrap().returnType();
     }
 
     static Class<?> rawOf(Type type) {
@@ -66,7 +56,7 @@ final class Element<T> {
 
     /** Keys are compared by their bytes, so equal keys must always have equal bytes. */
     static void checkKey(Type type, int depth) {
-        Class<?> raw = box(rawOf(type));
+        Class<?> raw = rawOf(UserValues.boxed(type));
         if (raw.isRecord() && depth < 8) {
             Stream.of(raw.getRecordComponents()).forEach(part -> checkKey(part.getGenericType(), depth + 1));
         } else if (!raw.isEnum() && !SIMPLE_KEYS.contains(raw)) {
@@ -81,20 +71,9 @@ final class Element<T> {
     }
 
     Bytes encode(T value) {
-        byte[] bytes;
-        try {
-            bytes = codec.encode(Objects.requireNonNull(value, "a replicated collection holds no null"));
-        } catch (NotEncodableException e) {
-            throw new CommandRejectedException(
-                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
-        }
-        if (bytes.length > BYTES_MAX) {
-            throw new CommandRejectedException(
-                    CommandRejectedException.Reason.TOO_LARGE,
-                    "a " + name + " of " + bytes.length + " bytes: a key or value of a collection may have 1 MiB",
-                    null);
-        }
-        return Bytes.of(bytes);
+        Objects.requireNonNull(value, "a replicated collection holds no null");
+        return UserValues.encode(
+                () -> codec.encode(value), name, BYTES_MAX, "a key or value of a collection may have 1 MiB");
     }
 
     /** Returns null for an object that the collection cannot contain. */

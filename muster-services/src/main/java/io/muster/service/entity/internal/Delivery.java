@@ -9,6 +9,7 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.sql.SqlOperation;
@@ -16,6 +17,7 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.ShardLeader;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,9 +29,8 @@ final class Delivery implements Activation.Job {
     /** The start of the keys of entities in {@code muster_effect}. */
     static final String SQL_PREFIX = "e/";
 
-    private static final double BACKOFF_FIRST_MILLIS = 500;
-    private static final double BACKOFF_FACTOR = 1.5;
-    private static final long BACKOFF_MAX_MILLIS = 10_000;
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofMillis(500), 1.5, Duration.ofSeconds(10));
 
     private final EntityWorker worker;
     private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
@@ -203,8 +204,7 @@ final class Delivery implements Activation.Job {
             // The failure may have left the fields half changed.
             entity.reset();
         }
-        long backoff = (long)
-                Math.min(BACKOFF_MAX_MILLIS, BACKOFF_FIRST_MILLIS * Math.pow(BACKOFF_FACTOR, message.failures()));
+        long backoff = BACKOFF.after(message.failures() + 1).toMillis();
         boolean dead = delivery >= entity.type().maxDeliveries() || wouldRepeatCycle(thrown);
         Activation.Waiting resumed = dead || lastTurn == null ? null : lastTurn.timedOutWait();
         worker.change(() -> entity.resumedWait = resumed);

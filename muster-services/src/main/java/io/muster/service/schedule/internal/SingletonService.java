@@ -3,6 +3,7 @@ package io.muster.service.schedule.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
@@ -31,7 +32,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Implements {@link ClusterSingletons}. A singleton that ends releases its lock, so another node can try next. */
 final class SingletonService implements ClusterSingletons {
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(60);
+    private static final ExponentialBackoff BACKOFF =
+            ExponentialBackoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(60));
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final CoordinationState state;
@@ -87,14 +89,14 @@ final class SingletonService implements ClusterSingletons {
         String name = tenure.hold().name();
         TaskTable.Exit last = group.read(() -> state.tasks().exit(name)).orElse(null);
         if (last != null) {
-            Duration backoff = backoff(last.failures());
+            Duration backoff = BACKOFF.after(last.failures());
             Instant until = Instant.ofEpochMilli(last.time()).plus(backoff);
             tenure.sleep(Waits.min(backoff, Duration.between(host.clock().instant(), until)));
         }
         if (tenure.cancelled()) {
             return;
         }
-        long stableAt = Waits.deadline(host, BACKOFF_MAX);
+        long stableAt = Waits.deadline(host, BACKOFF.max());
         TaskContext context = new TaskContext(tenure);
         starts.increment();
         running.increment();
@@ -117,7 +119,7 @@ final class SingletonService implements ClusterSingletons {
             UserFailures.log(
                     Level.WARNING,
                     "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"
-                            + " again in " + backoff(failures).toSeconds() + " s",
+                            + " again in " + BACKOFF.after(failures).toSeconds() + " s",
                     failure);
         }
         group.call(new TaskCommand.Exited(name, context.token(), failures));
@@ -127,12 +129,8 @@ final class SingletonService implements ClusterSingletons {
     static boolean backsOff(TaskTable.Exit last, Instant now) {
         return last.failures() > 0
                 && Instant.ofEpochMilli(last.time())
-                        .plus(backoff(last.failures()))
+                        .plus(BACKOFF.after(last.failures()))
                         .isAfter(now);
-    }
-
-    private static Duration backoff(int failures) {
-        return Waits.min(BACKOFF_MAX, Duration.ofSeconds(1L << Math.clamp(failures - 1L, 0, 6)));
     }
 
     @Override

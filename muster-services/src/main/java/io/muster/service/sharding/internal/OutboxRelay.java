@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries the letters of one shard to their targets while this node leads it, one batch at a time for each target. */
 final class OutboxRelay {
-    private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
     private static final int BATCH_BYTES_MAX = 256 << 10;
     /** More than a command adds to its letters. It is half of the smallest {@code muster.limits.command-size}. */
     private static final int COMMAND_OVERHEAD = 512;
@@ -73,7 +72,7 @@ final class OutboxRelay {
                 stalls.clear(route.name);
             }
         });
-        return targets.isEmpty() ? Driver.IDLE : AFTER_REFUSAL;
+        return targets.isEmpty() ? Driver.IDLE : Driver.AFTER_REFUSAL;
     }
 
     private Route newRoute(ShardId target, long now) {
@@ -98,7 +97,7 @@ final class OutboxRelay {
             } else {
                 stalls.failed(route.name, failure);
                 route.sentBytes = 0;
-                route.notBefore = now + AFTER_REFUSAL.toNanos();
+                route.notBefore = now + Driver.AFTER_REFUSAL.toNanos();
             }
         }
         if (route.removing.isDone()

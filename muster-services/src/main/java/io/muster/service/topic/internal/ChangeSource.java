@@ -1,10 +1,10 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
-import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.ForwardingApplyContext;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.topic.internal.EventOutbox.Saved;
 import io.muster.spi.CommandHandler;
@@ -16,14 +16,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.lang.System.Logger.Level;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.UUID;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,52 +228,16 @@ public final class ChangeSource implements CommandHandler {
         return handler.comparedDigest();
     }
 
-    private final class Recording implements ApplyContext {
-        private final ApplyContext context;
+    private final class Recording extends ForwardingApplyContext {
 
         Recording(ApplyContext context) {
-            this.context = context;
+            super(context);
         }
 
         @Override
         public void publish(Object event) {
-            context.publish(event);
-            record(event, context);
-        }
-
-        @Override
-        public long index() {
-            return context.index();
-        }
-
-        @Override
-        public long term() {
-            return context.term();
-        }
-
-        @Override
-        public String group() {
-            return context.group();
-        }
-
-        @Override
-        public Instant time() {
-            return context.time();
-        }
-
-        @Override
-        public CommandId commandId() {
-            return context.commandId();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return context.random();
-        }
-
-        @Override
-        public UUID nextUuid() {
-            return context.nextUuid();
+            super.publish(event);
+            record(event, this);
         }
     }
 }

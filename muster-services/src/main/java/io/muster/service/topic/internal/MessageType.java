@@ -1,15 +1,13 @@
 package io.muster.service.topic.internal;
 
-import io.muster.CommandRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.MalformedValueException;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.TypeNames;
-import java.lang.invoke.MethodType;
+import io.muster.service.internal.UserValues;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.function.Function;
@@ -29,14 +27,8 @@ public record MessageType<T>(String name, TypeCodec<T> codec) {
 
     /** Returns the message type, or throws {@link IllegalArgumentException} with the reason. */
     public static <T> MessageType<T> of(Type type) {
-        Type boxed = type instanceof Class<?> plain
-                ? MethodType.methodType(plain).wrap().returnType()
-                : type;
-        try {
-            return new MessageType<>(TypeNames.of(boxed), new Codecs().of(boxed, "the message"));
-        } catch (NotEncodableException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+        Type boxed = UserValues.boxed(type);
+        return new MessageType<>(TypeNames.of(boxed), UserValues.codec(new Codecs(), boxed, "the message"));
     }
 
     /** Returns a valid name of a topic or consumer, and otherwise throws {@link IllegalArgumentException}. */
@@ -58,20 +50,8 @@ public record MessageType<T>(String name, TypeCodec<T> codec) {
     }
 
     private Bytes encode(T message, Function<T, byte[]> encoder) {
-        byte[] bytes;
-        try {
-            bytes = encoder.apply(Objects.requireNonNull(message, "a message cannot be null"));
-        } catch (NotEncodableException e) {
-            throw new CommandRejectedException(
-                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
-        }
-        if (bytes.length > BYTES_MAX) {
-            throw new CommandRejectedException(
-                    CommandRejectedException.Reason.TOO_LARGE,
-                    "a " + name + " of " + bytes.length + " bytes: a message may have 256 KiB",
-                    null);
-        }
-        return Bytes.of(bytes);
+        Objects.requireNonNull(message, "a message cannot be null");
+        return UserValues.encode(() -> encoder.apply(message), name, BYTES_MAX, "a message may have 256 KiB");
     }
 
     T decode(Bytes bytes) {

@@ -5,6 +5,7 @@ import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A registered activity: its options, its codecs and its code. This class is thread-safe. */
 public final class ActivityType {
-    private static final int DOUBLINGS_MAX = 31;
+
     private static final int CAUSES_MAX = 20;
 
     private final String name;
@@ -199,9 +200,8 @@ public final class ActivityType {
         Duration first = options.delay();
         Duration delay = options.backoff() == Backoff.CONSTANT
                 ? first
-                : Waits.min(
-                        first.multipliedBy(1L << Math.min(used - 1, DOUBLINGS_MAX)),
-                        Waits.max(first, limits.maxDelay()));
+                : ExponentialBackoff.doubling(first, Waits.max(first, limits.maxDelay()))
+                        .after(used);
         double share = limits.jitter() * new SplittableRandom(31L * stepKey.hashCode() + used).nextDouble();
         delay = delay.minusMillis((long) (delay.toMillis() * share));
         boolean inTime = limits.totalTimeout().isZero() || elapsed.plus(delay).compareTo(limits.totalTimeout()) < 0;

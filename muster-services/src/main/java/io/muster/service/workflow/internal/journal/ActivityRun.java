@@ -4,6 +4,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.sql.SqlOperation;
@@ -31,8 +32,8 @@ final class ActivityRun {
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration NOTABLE_WAIT = Duration.ofMillis(500);
-    private static final Duration FIRST_STALL = Duration.ofMillis(50);
-    private static final Duration LONGEST_STALL = Duration.ofSeconds(2);
+    private static final ExponentialBackoff STALL =
+            ExponentialBackoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
 
     /** If a later leader exists, the note with this text is refused, which ends this leader's work. */
     private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
@@ -156,18 +157,17 @@ final class ActivityRun {
     void run(Bytes arguments) throws InterruptedException {
         try {
             secrets = type.secrets(arguments);
-            Duration pause = FIRST_STALL;
+            int stalls = 0;
             boolean noted = false;
             SqlSteps.Result result = once(arguments);
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 // One quick repetition, as after a deadlock, is not worth an entry.
-                if (!noted && pause.compareTo(FIRST_STALL) > 0) {
+                if (!noted && stalls > 0) {
                     String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
                     noted = writer.write(
                             new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
                 }
-                host.sleep(pause);
-                pause = Waits.min(pause.multipliedBy(2), LONGEST_STALL);
+                host.sleep(STALL.after(++stalls));
                 result = once(arguments);
             }
             if (result instanceof SqlSteps.Foreign foreign) {

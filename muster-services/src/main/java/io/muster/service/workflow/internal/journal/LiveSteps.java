@@ -36,8 +36,6 @@ final class LiveSteps extends ReplaySteps {
     /** How long a new status waits for an entry to carry it. */
     private static final Duration STATUS_DELAY = Duration.ofMillis(100);
 
-    private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
-
     private final JournalWorker worker;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final Host host;
@@ -101,7 +99,7 @@ final class LiveSteps extends ReplaySteps {
                 return leader.<@Nullable T>read(state -> query.apply(state.tables()));
             } catch (MusterException e) {
                 Driver.LOG.log(Level.DEBUG, () -> "workflow " + key + " reads again after " + e.getMessage());
-                pause(AFTER_REFUSAL);
+                pause(Driver.AFTER_REFUSAL);
             }
         }
     }
