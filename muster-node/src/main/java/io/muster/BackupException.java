@@ -10,7 +10,7 @@ public class BackupException extends MusterException {
     public enum Reason {
         /** The deadline passed or an I/O operation failed. A retry can succeed. */
         FAILED("MUSTER-0750"),
-        /** The bytes are no complete and intact backup. */
+        /** The data is not a complete and intact backup. */
         DAMAGED("MUSTER-0751"),
         /** The group, node or directory does not permit the operation. */
         REFUSED("MUSTER-0752");

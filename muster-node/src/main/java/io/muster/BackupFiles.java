@@ -69,7 +69,10 @@ final class BackupFiles {
         }
     }
 
-    /** The new file stays even if another node's clock has given an older one a later name. */
+    /**
+     * Deletes old and abandoned backups. The new file stays even if another node's clock has given an older one a later
+     * name.
+     */
     private static void prune(Path directory, int keep, Path fresh) {
         try (Stream<Path> listing = Files.list(directory)) {
             Instant abandoned = Files.getLastModifiedTime(fresh).toInstant().minus(ABANDONED);

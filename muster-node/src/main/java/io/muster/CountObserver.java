@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Waits for a count and for its opposite in turn, and reports each change. Thread-safe. */
+/** Reports each time that the number of matching members crosses a threshold. Thread-safe. */
 final class CountObserver implements AutoCloseable {
     private static final Logger LOG = System.getLogger("io.muster");
 

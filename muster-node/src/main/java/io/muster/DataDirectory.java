@@ -116,7 +116,7 @@ public interface DataDirectory {
      * <p>Restore the same backup on all nodes, and start them in any order. Alternatively, restore it only on the node
      * with the lowest id in {@code muster.peers} and start that node first; the others join it with empty directories.
      *
-     * @param in what {@link Administration#backup} has written; read to its end and not closed
+     * @param in a backup from {@link Administration#backup}; read to its end and not closed
      * @return the description of the backup
      * @throws BackupException if the backup is damaged or truncated, the directory holds data, or an I/O operation
      *     fails; nothing is changed

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of values; only immutable values, such as records, can be saved while commands are applied
  */
 public final class LargeMap<K extends @Nullable Object, V extends @Nullable Object> extends AbstractMap<K, V> {
-    /** Fixed, so that the order depends on nothing but the content and its history. */
+    /**
+     * The number of small maps. It is fixed, so that the iteration order depends only on the content and its history.
+     */
     private static final int PARTS = 1 << 12;
 
     private static final int SHIFT = 32 - 12;
@@ -39,8 +41,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     private final Set<K> keys = new Keys();
     private @Nullable Map<K, V>[] parts = empty();
     private int size;
-    /** Weak, so that nobody has to say when it has been read: an entry that nobody will read need not be kept. */
-    private WeakReference<@Nullable Moment<K, V>> moment = new WeakReference<>(null);
+    /** The latest frozen view. The reference is weak, so that copying ends when the reader drops the view. */
+    private WeakReference<@Nullable FrozenView<K, V>> frozenView = new WeakReference<>(null);
 
     /** Creates an empty map. */
     public LargeMap() {}
@@ -60,18 +62,18 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
      * @return an immutable view for at most one other thread; read it once and then drop the reference
      */
     public Map<K, V> freeze() {
-        Moment<K, V> before = moment.get();
+        FrozenView<K, V> before = frozenView.get();
         if (before != null) {
             before.keepAll();
         }
-        Moment<K, V> now = new Moment<>(parts, size);
-        moment = new WeakReference<>(now);
+        FrozenView<K, V> now = new FrozenView<>(parts, size);
+        frozenView = new WeakReference<>(now);
         return now;
     }
 
-    /** To be called before a part changes. */
+    /** Lets the frozen view copy one of the small maps before that map is modified. */
     private void beforeChange(int part) {
-        Moment<K, V> frozen = moment.get();
+        FrozenView<K, V> frozen = frozenView.get();
         if (frozen != null) {
             frozen.keep(part);
         }
@@ -123,9 +125,9 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
 
     @Override
     public void clear() {
-        // what is frozen keeps the old parts, which nobody changes any more
+        // A frozen view keeps the old parts, which no longer change.
         parts = empty();
-        moment = new WeakReference<>(null);
+        frozenView = new WeakReference<>(null);
         size = 0;
     }
 
@@ -219,7 +221,10 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         private final @Nullable Map<K, V>[] walked = parts;
         private int next;
         private Iterator<Entry<K, V>> ahead = Collections.emptyIterator();
-        /** Where the last entry came from; not always {@code ahead}, which moves on when it is asked for more. */
+        /**
+         * The iterator that returned the last entry. It differs from {@code ahead} once {@code hasNext} has moved to
+         * the next small map.
+         */
         private Iterator<Entry<K, V>> behind = ahead;
 
         private int part;
@@ -305,14 +310,14 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
      * A frozen view of the map. Each part is copied once, by the writer or the reader, whichever reaches it first, so a
      * part is never read while it changes.
      */
-    private static final class Moment<K extends @Nullable Object, V extends @Nullable Object>
+    private static final class FrozenView<K extends @Nullable Object, V extends @Nullable Object>
             extends AbstractMap<K, V> {
         private final @Nullable Map<K, V>[] live;
         private final int size;
-        /** Keys and values in turn; guarded by this. */
+        /** The copy of each small map, as alternating keys and values. Guarded by this view. */
         private final @Nullable Object[] @Nullable [] kept = new @Nullable Object[PARTS][];
 
-        Moment(@Nullable Map<K, V>[] live, int size) {
+        FrozenView(@Nullable Map<K, V>[] live, int size) {
             this.live = live;
             this.size = size;
         }
@@ -360,7 +365,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
 
                 @Override
                 public Iterator<Entry<K, V>> iterator() {
-                    return new Reading<>(Moment.this);
+                    return new Reading<>(FrozenView.this);
                 }
             };
         }
@@ -369,19 +374,19 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     /** An iterator over a frozen view. */
     private static final class Reading<K extends @Nullable Object, V extends @Nullable Object>
             implements Iterator<Entry<K, V>> {
-        private final Moment<K, V> moment;
+        private final FrozenView<K, V> frozenView;
         private int next;
         private @Nullable Object[] part = new @Nullable Object[0];
         private int at;
 
-        Reading(Moment<K, V> moment) {
-            this.moment = moment;
+        Reading(FrozenView<K, V> frozenView) {
+            this.frozenView = frozenView;
         }
 
         @Override
         public boolean hasNext() {
             while (at == part.length && next < PARTS) {
-                part = moment.keep(next++);
+                part = frozenView.keep(next++);
                 at = 0;
             }
             return at < part.length;

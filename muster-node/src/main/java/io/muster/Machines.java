@@ -16,15 +16,15 @@ import java.util.function.Supplier;
  * @param kinds the handler factory for each kind of group created at run time
  */
 record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<CommandHandler>> kinds) {
-    /** Taken by the node itself, for the list of groups that are created at run time. */
+    /** The name of the node's own group, which lists the groups created at run time. */
     private static final String RESERVED = "muster-groups";
 
     /**
-     * Checks them.
+     * Validates the state machines and creates their handlers.
      *
      * @param groups a state machine or a handler for each name
-     * @param kinds each is asked once, and its first state machine thrown away
-     * @throws DeploymentRejectedException with all mistakes
+     * @param kinds the factory of each kind of group; each is called once to validate its state machine
+     * @throws DeploymentRejectedException with a list of all problems
      */
     static Machines of(Map<String, Object> groups, Map<String, Supplier<? extends StateMachine<?, ?>>> kinds) {
         NodeFactory factory = NodeFactory.installed();
@@ -32,16 +32,16 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         groups.forEach((name, state) -> add(factory, name, state, handlers, problems));
         Map<String, CommandHandler> samples = new TreeMap<>();
-        Map<String, Supplier<CommandHandler>> makers = new TreeMap<>();
+        Map<String, Supplier<CommandHandler>> factories = new TreeMap<>();
         kinds.forEach((name, machine) -> {
             add(factory, name, machine.get(), samples, problems);
-            makers.put(name, () -> factory.typed(machine.get()));
+            factories.put(name, () -> factory.typed(machine.get()));
         });
         if (!problems.isEmpty()) {
             throw new DeploymentRejectedException(problems);
         }
         samples.forEach(MusterNode::warnIfUnsavable);
-        return new Machines(handlers, makers);
+        return new Machines(handlers, factories);
     }
 
     /** Returns these groups followed by those of the services, so that the first group is always the application's. */

@@ -155,7 +155,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void aFailedBatchHookHaltsTheReplicaBeforeItAnswers() {
+    void failureInBatchAppliedHaltsTheReplicaBeforeItReplies() {
         class Failing extends Sum {
             @Override
             public void batchApplied(long first, long last, long term) {

@@ -59,7 +59,7 @@ class HostNameTest {
     }
 
     @Test
-    void productionNodeAsksForTheId() {
+    void productionNodeWithAChangedHostNameRequiresAConfiguredId() {
         MusterException refusal = assertThrows(MusterException.class, node(Preset.PRODUCTION)::start);
         assertTrue(refusal.getMessage().contains("muster.node.id=" + OLD_NAME), refusal.getMessage());
     }

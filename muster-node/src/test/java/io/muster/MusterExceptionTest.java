@@ -109,7 +109,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void thePageHasEachCodeOfTheSourcesAndNoOthers() throws IOException {
+    void errorPageListsExactlyTheCodesInTheSources() throws IOException {
         Set<String> codes =
                 samples().stream().map(MusterException::code).collect(Collectors.toCollection(TreeSet::new));
         for (Path module : List.of(

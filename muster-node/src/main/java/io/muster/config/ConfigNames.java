@@ -16,14 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects misspelled and unknown configuration keys, which would otherwise be ignored silently. */
 final class ConfigNames {
-    /** In shorter names, two changed letters make another word. */
+    /** The length below which a name counts as misspelled only if it differs from a key in one letter, not two. */
     private static final int SHORT = 15;
 
     private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_[A-Z0-9]+_)");
     private static final Pattern KUBERNETES =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
 
-    /** Ignoring one of these keys founds a separate cluster or stores data in the wrong place. */
+    /**
+     * The keys whose misspelling is an error, because ignoring one creates a separate cluster or misplaces the data.
+     */
     private static final Set<ConfigKey<?>> CRITICAL = Set.of(
             ClusterKeys.PEERS,
             ClusterKeys.DISCOVERY_DNS,
@@ -48,7 +50,10 @@ final class ConfigNames {
             + "((secrets?|m?tls|ssl|auth(entication)?|security|psk|(key|trust)store|cert(ificate)?s?)" + FILLERS
             + ")+");
 
-    /** The variables of the command line, also in the spelling that some configuration sources give them. */
+    /**
+     * The variables of the command-line tool, which are not reported as unknown keys. Some sources spell them with
+     * dots.
+     */
     private static final Set<String> COMMAND_LINE = Set.of("MUSTER_URL", "MUSTER_TOKEN", "muster.url", "muster.token");
 
     private final ConfigValues values;
@@ -134,7 +139,10 @@ final class ConfigNames {
                 : SecurityKeys.SECRET;
     }
 
-    /** Corrects one slip in the longer words of security keys. In "muster", another letter makes another word. */
+    /**
+     * Corrects one typing error in a word of a security key. A substituted letter in "muster" is not corrected, because
+     * it may form another word, such as "master".
+     */
     private static String corrected(String word) {
         return Stream.of("muster", "secret", "keystore", "certificate")
                 .filter(right ->
@@ -251,7 +259,7 @@ final class ConfigNames {
         return distance <= Math.max(3, name.length() / 3) ? ", did you mean " + best + "?" : "";
     }
 
-    /** Edit distance of two short names, one row at a time. */
+    /** Returns the Levenshtein distance of two names. */
     private static int distance(String a, String b) {
         if (a.length() > 200) {
             return Integer.MAX_VALUE;

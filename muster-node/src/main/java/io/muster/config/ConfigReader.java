@@ -134,7 +134,10 @@ public final class ConfigReader {
                 id, host, port, advertise(peers, id, host, port), paths.clusterName(directory), labels());
     }
 
-    /** No port mapping stands before a loopback address, so such a peer entry tells which port to bind. */
+    /**
+     * Returns the port to bind. It defaults to the port of this node's entry in the peer list if that entry is a
+     * loopback address, which no port mapping can redirect.
+     */
     private int port(MusterConfig.Peers peers, String id) {
         int port = (int) values.integer(ClusterKeys.NODE_PORT);
         MusterConfig.Peer own = peers.list().stream()
@@ -164,7 +167,10 @@ public final class ConfigReader {
         }
     }
 
-    /** A laptop's host name changes with its network, so the id stored in {@code directory} is the better default. */
+    /**
+     * Returns the configured node id, or else the id stored in {@code directory}, or else the host name. The stored id
+     * comes first because a laptop's host name changes with its network.
+     */
     private String nodeId(MusterConfig.Peers peers, @Nullable Path directory) {
         String raw = values.raw(ClusterKeys.NODE_ID);
         if (raw == null) {
@@ -225,7 +231,7 @@ public final class ConfigReader {
         return new MusterConfig.Peer(null, wildcard ? hostName() : host, port).address();
     }
 
-    /** The name that this machine gives itself; asks no other machine but the resolver. */
+    /** Returns the local host name, or {@code localhost} if it cannot be resolved. */
     private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();

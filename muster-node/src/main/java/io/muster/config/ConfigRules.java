@@ -76,7 +76,7 @@ final class ConfigRules {
         }
     }
 
-    /** An empty value is often a variable that a script failed to fill. */
+    /** Reports an empty data directory or source of peers, which is often a variable that a script failed to fill. */
     private void checkEmpty(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         if (directory != null && values.empty(StorageKeys.DATA_DIR)) {
@@ -141,7 +141,7 @@ final class ConfigRules {
         }
     }
 
-    /** The JVM keeps addresses for 30 seconds, and for 10 that there are none; some images keep them for ever. */
+    /** Warns if the JVM caches DNS lookups forever, as some container images configure it. */
     private void checkNameCache() {
         for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
             if ("-1".equals(Security.getProperty(property))) {

@@ -21,7 +21,7 @@ public final class ConfigText {
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,9})\\s*%?");
 
-    /** {@link io.muster.wire.HandshakeInfo} takes more. */
+    /** The maximum total length of a node's labels, which is below the limit of the handshake that carries them. */
     private static final int LABELS_CHARS_MAX = 512;
 
     static final int DEFAULT_PORT = 9993;
@@ -107,7 +107,7 @@ public final class ConfigText {
         }
     }
 
-    /** Whole percent; the sign may be left out, since {@code 0} is what people write to turn something off. */
+    /** Parses a whole percentage. The percent sign is optional, because users write {@code 0} to turn a feature off. */
     static long percent(String text) {
         Matcher matcher = PERCENT.matcher(text.strip());
         if (!matcher.matches()) {
@@ -124,7 +124,7 @@ public final class ConfigText {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // The sentence below says it.
+            // Reported below, like a value that is not finite.
         }
         throw new IllegalArgumentException("'" + shown(text) + "' is not a decimal number such as 0.5");
     }
@@ -223,7 +223,10 @@ public final class ConfigText {
         return id != null && id.matches("[A-Za-z0-9._-]{1,128}");
     }
 
-    /** A name or a literal address; what else may be in it is for the resolver to say, but no separator of ours. */
+    /**
+     * Returns whether a text can be a host name or address: it has no white space and no separator of the peer syntax.
+     * The resolver checks the rest.
+     */
     static boolean validHost(String host) {
         return !host.isBlank()
                 && host.chars()
@@ -232,12 +235,14 @@ public final class ConfigText {
                                 || "=,/[]@#$;{}\"'".indexOf(c) >= 0);
     }
 
-    /** What Kubernetes puts into the environment for a service of an unlucky name. */
+    /**
+     * Returns whether a value looks like a service link, which Kubernetes puts into a variable named after the service.
+     */
     static boolean serviceLink(String text) {
         return text.matches("(tcp|udp|sctp)://.*");
     }
 
-    /** A value as a message shows it: never long. */
+    /** Shortens a value to 60 characters for a message. */
     public static String shown(String text) {
         return text.length() > 60 ? text.substring(0, 60) + "..." : text;
     }

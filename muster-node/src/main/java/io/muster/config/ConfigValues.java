@@ -65,7 +65,7 @@ public final class ConfigValues {
         warnings.add(new MusterConfig.Problem("MUSTER-" + number, key, text));
     }
 
-    /** Whether something is wrong with a value, so that nothing can be said of what it means. */
+    /** Returns whether an error has been reported for a key. */
     boolean faulty(ConfigKey<?> key) {
         return errors.stream().anyMatch(problem -> problem.key().equals(key.name()));
     }
@@ -154,7 +154,7 @@ public final class ConfigValues {
         return clean.isEmpty() ? null : clean;
     }
 
-    /** A set value, or its default. */
+    /** Returns the value of a key, or its default. */
     String text(ConfigKey<?> key) {
         String value = explicit(key);
         return value == null ? key.definition().unset().under(preset) : value;
@@ -185,7 +185,7 @@ public final class ConfigValues {
         return number(key, ConfigText::size);
     }
 
-    /** A size with a default that depends on others. */
+    /** Returns a size in bytes, or {@code computed} if the key is unset or invalid. */
     long size(ConfigKey<?> key, long computed) {
         return number(key, ConfigText::size, computed);
     }
@@ -204,7 +204,7 @@ public final class ConfigValues {
         return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);
     }
 
-    /** A duration with a default that depends on others. */
+    /** Returns a duration, or {@code computed} if the key is unset or invalid. */
     Duration duration(ConfigKey<?> key, Duration computed) {
         String value = explicit(key);
         if (value == null) {
@@ -251,7 +251,7 @@ public final class ConfigValues {
         return number(key, parser, parser.apply(key.definition().unset().under(preset)));
     }
 
-    /** A number with a default that depends on others. */
+    /** Returns an integer, or {@code computed} if the key is unset or invalid. */
     long integer(ConfigKey<?> key, long computed) {
         return number(key, ConfigText::integer, computed);
     }

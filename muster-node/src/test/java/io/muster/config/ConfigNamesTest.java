@@ -83,7 +83,7 @@ class ConfigNamesTest {
         "MUSTER_CERT_PATH, MUSTER_TLS_CERTIFICATE",
         "muster.secret, muster.auth.secret"
     })
-    void aNearMissOfASecurityKeyStopsANodeWithoutCredentials(String wrong, String right) {
+    void aMisspelledSecurityKeyStopsANodeWithoutCredentials(String wrong, String right) {
         String secret = "0123456789abcdef".repeat(2);
         MusterConfig.Problem problem = only(read(wrong, secret, "muster.config.unknown", "warn"));
         assertTrue(
@@ -97,7 +97,7 @@ class ConfigNamesTest {
     }
 
     @Test
-    void theSecretsOfOtherProgramsAreNoNearMiss() {
+    void theSecretsOfOtherProgramsAreNotTakenForMisspelledKeys() {
         assertTrue(read(
                         "MUSTER_DB_SECRET",
                         "x",

@@ -118,7 +118,7 @@ class ConfigSpellingTest {
             muster.data.dir | file:///var/my%20data | /var/my data
             muster.data.dir | file:data | data
             """)
-    void aSpellingIsReadAsItsCleanForm(String key, String typed, String clean) {
+    void alternativeSpellingsEqualTheCanonicalValue(String key, String typed, String clean) {
         assertEquals(read(key, clean).orThrow(), read(key, typed).orThrow());
     }
 
@@ -138,7 +138,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void oneValueOverridesElementsWithAWarning() {
+    void inlineListOverridesIndexedElementsWithAWarning() {
         MusterConfig.Reading reading = read(PEERS, THREE, PEERS + "[0]", "n1=other");
         assertEquals(read(PEERS, THREE).orThrow(), reading.orThrow());
         assertSays(reading.warnings(), "overrides");
@@ -176,7 +176,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void namesOfThePlatformAndOfExpressionsAreNotReported() {
+    void platformVariablesAndVariablesUsedInExpressionsAreNotReported() {
         assertEquals(
                 read(PEERS, THREE),
                 read(
@@ -226,7 +226,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void aClusterNameStaysLiteralBesideDataAndMatchesItsCleanForm() {
+    void nodeWithDataKeepsAQuotedClusterNameThatMatchesTheUnquotedOne() {
         try (Cluster cluster = Cluster.of(directory, 3).with("muster.cluster.name", "\"orders\" # ours")) {
             cluster.startFirst(2);
             cluster.leader().write("a");

@@ -314,7 +314,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void addressesComeFromANameOrFromAFile() {
+    void discoveryUsesEitherDnsOrAFile() {
         MusterConfig.Problem both = only(read(
                 "muster.discovery.dns",
                 "x",
