@@ -61,7 +61,7 @@
   </build>
 
   <profiles>
-    <!-- The formatter parses with the JVM that runs Maven, so it needs that one to be new; .ci/run always does. -->
+    <!-- The formatter parses with the JVM that runs Maven, which must be 21 or newer; .ci/run ensures that. -->
     <profile>
       <id>formatter</id>
       <activation>

@@ -95,7 +95,7 @@
     <smallrye-config.version>3.17.2</smallrye-config.version>
     <smallrye-health.version>4.3.0</smallrye-health.version>
 
-    <!-- Gates. -->
+    <!-- Linters and formatter. -->
     <checkstyle.version>12.3.1</checkstyle.version>
     <errorprone.version>2.48.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -370,7 +370,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
         <dependencies>
-          <!-- Lends its search for JDKs to the rule a-jdk-is-there. -->
+          <!-- Provides the JDK discovery for the rule a-jdk-is-there. -->
           <dependency>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-toolchains-plugin</artifactId>
@@ -378,7 +378,7 @@
           </dependency>
         </dependencies>
         <executions>
-          <!-- Before the toolchain is selected: that goal fails as well, but its message only sends to a toolchains.xml. -->
+          <!-- Before the toolchain is selected: that goal fails as well, but its message only refers to a toolchains.xml. -->
           <execution>
             <id>a-jdk-is-there</id>
             <inherited>false</inherited>

@@ -17,10 +17,10 @@
   <properties>
     <module.name>io.muster.cdi</module.name>
     <test.jvms>3</test.jvms>
-    <!-- Containers come and go, and nothing runs long enough for the optimising compiler to pay. -->
+    <!-- The tests start many short-lived containers, for which the optimizing compiler does not pay off. -->
     <!-- A mutant that removes a bound lets three simulated nodes hold far more than the product would. -->
     <test.jvm.args>-Xmx3g -XX:TieredStopAtLevel=1 -Djava.awt.headless=true</test.jvm.args>
-    <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
+    <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>
 

@@ -26,7 +26,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Again and first: the Helidon BOM pins an older JUnit. -->
+      <!-- Repeated before the other imports: the Helidon BOM pins an older JUnit. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -148,9 +148,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- The longest one first, the others beside it. -->
+          <!-- The longest test starts first, and the others run beside it. -->
           <runOrder>alphabetical</runOrder>
-          <!-- The processors are for the nodes, not for optimising their callers. -->
+          <!-- Without the optimizing compiler, the test JVM leaves more CPU time to the nodes. -->
           <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         </configuration>
         <executions>
