@@ -12,9 +12,7 @@ import java.lang.annotation.Target;
 @Target({ElementType.TYPE, ElementType.FIELD, ElementType.METHOD})
 public @interface ConfinedTo {
     /**
-     * Name of the owner.
-     *
-     * @return {@code loop}, {@code log}, {@code apply}, {@code bg} or {@code snapshot}
+     * Returns the name of the owning thread: {@code loop}, {@code log}, {@code apply}, {@code bg} or {@code snapshot}.
      */
     String value();
 }

@@ -5,11 +5,7 @@ package io.muster.duty;
  * never reads a clock; the time is passed in.
  */
 public interface Duty {
-    /**
-     * Name of its thread.
-     *
-     * @return such as {@code muster-loop}
-     */
+    /** Returns the name of this duty's thread, such as {@code muster-loop}. */
     String name();
 
     /**
@@ -35,6 +31,6 @@ public interface Duty {
         return Long.MAX_VALUE;
     }
 
-    /** The last call, on the duty's own thread, also after a failure. Must not throw. */
+    /** Releases the duty's resources. Called last, on the duty's own thread, even after a failure. Must not throw. */
     default void close() {}
 }

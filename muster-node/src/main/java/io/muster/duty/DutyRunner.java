@@ -20,7 +20,7 @@ public final class DutyRunner implements Worker {
     private final Thread thread;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean stopping;
-    // when the turn in progress began, 0 while the duty waits
+    // The start time of the current iteration, or 0 while the duty is idle.
     private volatile long turnSince;
     private volatile long lastTurn = System.nanoTime();
 

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeoutException;
  */
 public final class GuardedCalls {
     private static final int THREADS_MAX = 256;
-    /** Calls that hang for one subject must leave threads for the others. */
+    /**
+     * The maximum number of concurrent calls with the same subject key, so that hung calls for one subject leave
+     * threads for the others.
+     */
     private static final int SUBJECT_THREADS_MAX = 8;
 
     private final Executor threads;

@@ -58,10 +58,10 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     /**
-     * Puts an item in and wakes the owner. What was offered first by one thread is drained first.
+     * Adds an item and wakes the consumer. Items from one thread are drained in the order in which they were offered.
      *
      * @param item the item, which belongs to the consumer if it is accepted
-     * @return false if the mailbox is full or closed; nothing happened then
+     * @return false if the mailbox is full or closed, in which case the item was not added
      */
     public boolean offer(T item) {
         boolean taken = leave(item);
@@ -75,7 +75,7 @@ public final class Mailbox<T extends Mailbox.Item> {
      * Adds an item without waking the consumer, which finds it at its next wake-up or its last check before sleeping.
      *
      * @param item the item, which belongs to the consumer if it is accepted
-     * @return false if the mailbox is full or closed; nothing happened then
+     * @return false if the mailbox is full or closed, in which case the item was not added
      */
     public boolean leave(T item) {
         Item self = item;
@@ -99,10 +99,8 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     /**
-     * Takes everything out, in the order in which it came. Owner only.
-     *
-     * @param consumer gets each item, which is free to be offered again
-     * @return number of items
+     * Removes all items, passes them to the consumer in arrival order, and returns their number. Only the consuming
+     * thread calls this. It may offer an item again.
      */
     public int drain(Consumer<? super T> consumer) {
         Item seen = top;
@@ -113,9 +111,8 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     /**
-     * Refuses everything from now on and takes out what is left, also of a drain that failed. Owner only.
-     *
-     * @param consumer gets each item that was left
+     * Closes the mailbox and passes the remaining items to the consumer, including those left by a drain that threw.
+     * Only the consuming thread calls this.
      */
     public void close(Consumer<? super T> consumer) {
         Item left = (Item) TOP.getAndSet(this, CLOSED);
@@ -154,21 +151,13 @@ public final class Mailbox<T extends Mailbox.Item> {
         return count;
     }
 
-    /**
-     * Whether there is nothing to drain.
-     *
-     * @return true also after {@link #close}
-     */
+    /** Returns whether there are no items to drain; always true after {@link #close}. */
     public boolean isEmpty() {
         Item seen = top;
         return seen == null || seen == CLOSED;
     }
 
-    /**
-     * Whether this mailbox refuses everything.
-     *
-     * @return true after {@link #close}
-     */
+    /** Returns whether {@link #close} has been called. */
     public boolean isClosed() {
         return top == CLOSED;
     }

@@ -10,7 +10,7 @@ public final class Owner {
     /**
      * Creates a check without an owning thread.
      *
-     * @param name for messages, such as {@code loop}
+     * @param name the name of the guarded state in error messages, such as {@code loop}
      */
     public Owner(String name) {
         this.name = name;
@@ -19,7 +19,7 @@ public final class Owner {
     /**
      * Makes the calling thread the owner.
      *
-     * @throws IllegalStateException if another thread is
+     * @throws IllegalStateException if another thread is already the owner
      */
     public void claim() {
         Thread owner = thread;

@@ -38,7 +38,7 @@ public final class WakeSignal {
         parking = other;
     }
 
-    /** The owner is about to wait. Afterwards it must look for work once more. */
+    /** Announces that the owner is about to wait. The owner must then check for work once more before it parks. */
     public void sleep() {
         sleeping.set(true);
     }
@@ -49,7 +49,7 @@ public final class WakeSignal {
         sleeping.setOpaque(false);
     }
 
-    /** There is work: wakes the owner if it sleeps. */
+    /** Wakes the owner if it is waiting. Producers call this after they have added work. */
     public void ring() {
         if (sleeping.get() && sleeping.compareAndSet(true, false)) {
             wake();

@@ -10,21 +10,19 @@ public interface Worker {
     /** Starts the iterations. Call this once. */
     void start();
 
-    /** Requests the end after the current iteration. The duty itself may call this. */
+    /** Asks the worker to stop after the current iteration. The duty itself may call this. */
     void stop();
 
     /**
-     * Waits for the end; returns at once from within the duty, or if it was never started.
-     *
-     * @param nanos longest time to wait
-     * @return whether it has ended
+     * Waits up to the given time for the worker to stop, and returns whether it has. Returns true at once if called by
+     * the duty itself, or if the worker was never started.
      */
     boolean join(long nanos);
 
     /** Returns a future that the worker completes when the duty is closed, also after a failure. */
     CompletableFuture<?> ended();
 
-    /** Returns whether it has started and not ended. */
+    /** Returns whether the worker has started and has not stopped. */
     boolean alive();
 
     /** Returns how long the current iteration has made no progress, or 0 while idle; see {@link Duty#stalledNanos}. */

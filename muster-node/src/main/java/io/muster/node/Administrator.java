@@ -49,12 +49,18 @@ final class Administrator implements Administration {
     /** The pause before a refused request is repeated. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** No request is sent with less time left, because its timeout would hide the reason of the last refusal. */
+    /**
+     * The minimum time before the deadline at which a refused request is still repeated. A later attempt would time out
+     * and hide the reason for the refusal.
+     */
     private static final long LAST_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final Reply SILENCE = new Reply(false, null);
 
-    /** The leader's reply, if one was heard. No refusal means that the change has begun or is not needed. */
+    /**
+     * The outcome of a request to the leader: whether a reply arrived, and the refusal, if any. A reply without a
+     * refusal means that the change has begun or is not needed.
+     */
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 
     private final NodeComponents parts;

@@ -9,11 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** The deadline of one call for snapshots, and the ways in which its thread waits. */
+/** Holds the deadline of one backup, snapshot or inspection call, and provides the waits that its thread needs. */
 final class BackupCall {
     private static final long POLL_NANOS = 1_000_000;
 
-    /** Ends one attempt at a consistent cut. The message completes the phrase "after N ms". */
+    /**
+     * Signals that a backup attempt failed and should be repeated. If the backup times out, the message is appended to
+     * "after N ms".
+     */
     static final class RetryException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -65,7 +68,7 @@ final class BackupCall {
         pause();
     }
 
-    /** Waits briefly, whatever the deadline. */
+    /** Waits briefly without checking the deadline. */
     void pause() {
         requireRunning();
         parts.environment().park(this, POLL_NANOS);

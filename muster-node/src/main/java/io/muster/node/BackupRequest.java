@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  *
  * @param operation one of the constants, which also give the meaning of {@code number}
  * @param attempt identifies one attempt at one backup
- * @param group the id of a placed shard
+ * @param group the id of the shard whose snapshot is requested
  */
 record BackupRequest(byte operation, long attempt, int group, long number) {
     static final String TOPIC = "muster.backup";
@@ -15,27 +15,30 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
     /** The topic of the previous release, which sends {@link #OPEN}, {@link #READ} and {@link #CLOSE}. */
     static final String OLD_TOPIC = "muster.placement.snapshot";
 
-    /** Takes a snapshot within a time in milliseconds, and answers like {@link #DESCRIBE}. */
+    /** Operation that takes a snapshot within {@code number} milliseconds and replies like {@link #DESCRIBE}. */
     static final byte OPEN = 0;
 
-    /** Answers with the chunk at an offset. */
+    /** Operation that returns the snapshot chunk at offset {@code number}. */
     static final byte READ = 1;
 
     static final byte CLOSE = 2;
 
-    /** Pauses the writes of all groups for a time in milliseconds; 0 ends the pause. */
+    /** Operation that pauses the writes of all groups for {@code number} milliseconds; 0 ends the pause. */
     static final byte PAUSE = 3;
 
-    /** Prepares a snapshot that must be complete within a time in milliseconds. */
+    /** Operation that prepares a snapshot, which must be complete within {@code number} milliseconds. */
     static final byte PREPARE = 4;
 
-    /** Answers with the commit index within a time in milliseconds. */
+    /** Operation that returns the group's commit index, with a timeout of {@code number} milliseconds. */
     static final byte COMMIT_INDEX = 5;
 
-    /** Captures the state at an index. */
+    /** Operation that starts a snapshot of the state at log index {@code number}. */
     static final byte CAPTURE = 6;
 
-    /** Answers with the index, term and size of the snapshot when it is open, or with nothing if it was missed. */
+    /**
+     * Operation that waits for the snapshot and returns its index, term and size. The reply is empty if the snapshot
+     * could not be taken at the requested index.
+     */
     static final byte DESCRIBE = 7;
 
     static final int CHUNK_BYTES = 256 << 10;

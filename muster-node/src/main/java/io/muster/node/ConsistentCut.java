@@ -29,11 +29,12 @@ final class ConsistentCut {
     }
 
     /**
-     * Requests the snapshots. Writes resume before they are written.
+     * Pauses writes, finds stable commit indexes, and requests a snapshot of each group at its index. Writes resume
+     * before the snapshots are written.
      *
      * @param pause how long writes may pause
-     * @param outdated receives the members that cannot pause
-     * @throws BackupCall.RetryException if the groups did not stand still in that time
+     * @param outdated receives the ids of the members whose release is too old to pause writes
+     * @throws BackupCall.RetryException if the commit indexes were still changing at the end of the pause
      */
     void capture(RemoteSnapshots members, long attempt, Duration pause, Collection<String> outdated) {
         // Everything that can take long comes before the pause.
@@ -53,7 +54,7 @@ final class ConsistentCut {
         }
     }
 
-    /** Returns the first result that two consecutive rounds have. */
+    /** Reads the commit indexes repeatedly until two consecutive reads are equal, and returns them. */
     static List<Long> stableIndexes(Supplier<List<Long>> round, BooleanSupplier late) {
         List<Long> previous = round.get();
         while (true) {

@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Creates and deletes groups by changing the {@link GroupCatalog} and waiting until this node has followed.
+ * Creates and deletes groups by changing the {@link GroupCatalog} and waiting until this node has started or stopped
+ * the group.
  *
  * <p>Both operations are idempotent. Runs on the caller's thread.
  */
@@ -77,7 +78,10 @@ final class GroupRegistrar {
         return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
     }
 
-    /** Allows at most half of the groups that the log can hold: a node that was down still stores deleted ones. */
+    /**
+     * Returns the maximum number of groups. It is at most half of the log's capacity, because a node that was down
+     * still stores the groups that were deleted meanwhile.
+     */
     private int limit() {
         int held = LogOptions.groupsMax(parts.config().storage().segmentSize());
         return Math.min(parts.config().limits().groups(), held / 2);
@@ -151,7 +155,7 @@ final class GroupRegistrar {
         }
     }
 
-    /** Returns the directory ids that the static groups record, by node key. */
+    /** Returns each member's data directory id by node key, as recorded in the configurations of the static groups. */
     private Map<Long, Long> data() {
         Map<Long, Long> all = new TreeMap<>();
         for (LocalGroup localGroup : table.staticGroups().values()) {

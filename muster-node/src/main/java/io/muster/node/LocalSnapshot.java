@@ -137,7 +137,7 @@ final class LocalSnapshot implements GroupSnapshot {
             long offset = at;
             out.write(call.shielded(() -> read(offset, SnapshotStore.CHUNK_BYTES_MAX)));
         }
-        // A reader holds a chunk in memory.
+        // Closes early, because an open reader holds a chunk in memory.
         close();
     }
 

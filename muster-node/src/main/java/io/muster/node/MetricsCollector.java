@@ -51,7 +51,10 @@ final class MetricsCollector {
         return values;
     }
 
-    /** One series for each peer, because a node may lead thousands of groups. */
+    /**
+     * Adds each peer's maximum replication lag over all groups. A series per group would be too many, because a node
+     * may lead thousands.
+     */
     private void addPeerLag(Map<String, Long> values) {
         Map<Long, Long> lags = new HashMap<>();
         for (Status status : parts.statuses()) {

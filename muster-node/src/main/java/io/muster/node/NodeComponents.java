@@ -45,7 +45,7 @@ record NodeComponents(
         Runnable release,
 
         NodeEnvironment environment) {
-    /** All groups that run now, by name. */
+    /** Returns all running groups by name. */
     Map<String, LocalGroup> groups() {
         return table.all();
     }
@@ -66,7 +66,7 @@ record NodeComponents(
                 .toList();
     }
 
-    /** Returns the statuses of all groups except the placed shards. */
+    /** Returns the statuses of all groups except the shards that are replicated on selected nodes only. */
     List<Status> unplaced() {
         return table.all().values().stream()
                 .filter(localGroup -> !localGroup.driver().placement().placed())

@@ -95,7 +95,7 @@ final class NodeNetwork {
         return authentication == null ? Map.of() : authentication.claims(nodeId);
     }
 
-    /** Returns what an operator should know about the security of connections, or null if there is nothing. */
+    /** Returns a warning about the security of peer connections, or null if there is none. */
     @Nullable
     String warning() {
         String tls = tlsWarning();
@@ -149,7 +149,7 @@ final class NodeNetwork {
         return open(cluster, givenUp, policy, storedIncarnation, config.node().port());
     }
 
-    /** Opens a transport that only dials: no peer knows its port. */
+    /** Opens a transport on a free port, for outgoing connections only. */
     Transport openOnFreePort(HandshakePolicy policy) {
         return open(ClusterId.UNKNOWN, List.of(), policy, 0, 0);
     }
@@ -167,7 +167,7 @@ final class NodeNetwork {
                 limits.connections(),
                 LinkBounds.DEFAULT.greeting(),
                 LinkBounds.DEFAULT.greetingPerAddress());
-        // The authenticators of the two sides each get the same time again.
+        // Allows one extra handshake timeout for the authenticator on each side.
         Duration handshake = limits.handshakeTimeout().multipliedBy(authentication == null ? 1 : 3);
         LinkTiming timing = LinkTiming.of(
                 config.timing().heartbeatInterval(), config.timing().electionTimeout(), handshake);

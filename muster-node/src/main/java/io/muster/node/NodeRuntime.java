@@ -244,7 +244,7 @@ final class NodeRuntime implements RunningNode {
                 deadline);
     }
 
-    /** Returns whether a voter that stays may still be elected. */
+    /** Returns whether the group has another reachable voter that is not stopping, and so could become leader. */
     private boolean hasSuccessor(LocalGroup localGroup) {
         PublishedStatus seen = localGroup.driver().snapshot();
         Membership members = seen.status().membership();

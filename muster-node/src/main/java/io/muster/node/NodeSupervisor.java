@@ -50,14 +50,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Listener {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** The ticks between checks of a group. No checked value changes faster than the heartbeat, five ticks or more. */
+    /**
+     * The number of ticks between readiness checks of a group. The checked values change at most once per heartbeat,
+     * which is five ticks or more.
+     */
     private static final int CHECK_TICKS = 5;
     /** The maximum average number of groups whose membership is read per tick. */
     private static final int FOLLOWS_MAX = 100;
     /** The maximum number of groups that are checked per tick. */
     private static final int CHECKS_MAX = 64;
 
-    /** The queue of the listeners holds no more events than this. */
+    /** The maximum number of groups for which one member event is published. The listeners' queue holds no more. */
     private static final int MEMBER_EVENTS_MAX = 1024;
 
     private final MusterConfig config;
@@ -110,7 +113,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 : null;
     }
 
-    /** Called before the threads start. The reconciler is null if groups cannot be created. */
+    /**
+     * Connects the supervisor to the node's components, before the threads start. {@code groups} is null if groups
+     * cannot be created at run time.
+     */
     void begin(NodeComponents all, @Nullable GroupReconciler groups, @Nullable ShardDirectory shards) {
         directory = shards;
         parts = all;

@@ -34,7 +34,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class OnlineBackup {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
-    /** The attempts before a backup gives up because of members that cannot pause. */
+    /** The number of attempts after which a backup fails if some members run a release that cannot pause writes. */
     private static final int ATTEMPTS_WITH_OUTDATED = 3;
 
     private final BackupCall call;
@@ -114,7 +114,8 @@ final class OnlineBackup {
                                 + " backup: finish the rolling restart, or call one of these nodes",
                         null);
             }
-            // Writes get most of the time, and the random part separates concurrent backups.
+            // Waits longer than writes were paused. The delay is random so that concurrent backups do not collide
+            // again.
             long resume = call.now() + parts.environment().random().nextLong(pause.toNanos(), 3 * pause.toNanos());
             do {
                 call.pause(reason);
@@ -142,7 +143,7 @@ final class OnlineBackup {
         return saved;
     }
 
-    /** Reads under the lock, so that the version belongs to the applied index. */
+    /** Returns the catalog's version, read under the state lock so that it matches the applied index. */
     private long version(GroupCatalog catalog) {
         LocalGroup list = parts.table().require(GroupIds.CATALOG_NAME);
         return list.state().read(catalog::version, call.remaining().toNanos());
@@ -187,7 +188,7 @@ final class OnlineBackup {
             call.pause("the snapshot of group '" + waiting.getFirst().name() + "' was not complete");
         }
         Map<Backup.Part, GroupSnapshot> saved = new LinkedHashMap<>();
-        // Borrowed snapshots come first, because their lenders release them when they are idle.
+        // Remote snapshots come first, because their nodes release them after an idle timeout.
         snapshots.stream()
                 .sorted(Comparator.comparing(snapshot -> snapshot instanceof LocalSnapshot))
                 .forEach(snapshot -> saved.put(Objects.requireNonNull(opened.get(snapshot)), snapshot));

@@ -6,7 +6,10 @@ import io.muster.node.groups.LocalGroup;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/** Publishes the events of the storage and of the application, which know neither group names nor terms. */
+/**
+ * Publishes storage and application events as cluster events, adding the group name and term that their sources do not
+ * know.
+ */
 final class OperationalEvents implements StorageObserver {
     private final NodeComponents parts;
     private final String node;

@@ -9,13 +9,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Refuses the start of a node whose stored state has a member that the application has renamed without saying so.
+ * Fails the start of a node if the application has renamed a stored field or method without {@code @Formerly}.
  *
  * <p>Recovery runs on the applier, and a large state takes long. The start therefore waits only briefly; a later
  * finding halts the node with the same message.
  */
 final class RecoveryCheck {
-    /** Every message of the codec about a possible rename contains this remedy. */
+    /** The text that identifies a codec error about a possible rename. */
     private static final String RENAME_REMEDY = "add @Formerly(";
 
     private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -23,7 +23,10 @@ final class RecoveryCheck {
 
     private RecoveryCheck() {}
 
-    /** Returns when the node has recovered or the time is over; closes the node and throws if it found a rename. */
+    /**
+     * Waits briefly for the groups to recover their state. Closes the node and throws if recovery failed because of an
+     * undeclared rename.
+     */
     static void await(RunningNode node, Collection<String> groups, NodeEnvironment environment) {
         long deadline = environment.nanoTime() + WAIT_NANOS;
         for (String group : groups) {

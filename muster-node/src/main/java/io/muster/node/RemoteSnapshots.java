@@ -73,7 +73,7 @@ final class RemoteSnapshots {
         return cause instanceof RequestException known && known.reason() == reason;
     }
 
-    /** Returns the snapshot of a shard on its leader. */
+    /** Returns a handle for taking and reading a snapshot on the leader of a shard that has no replica on this node. */
     GroupSnapshot borrow(BackupCall call, long attempt, LocalGroup shard, Collection<String> outdated) {
         String leader =
                 parts.knownMembers().nameOf(shard.driver().placement().report().leader());
@@ -171,7 +171,10 @@ final class RemoteSnapshots {
                     why);
         }
 
-        /** If this request is lost, the snapshot is released when it is idle. */
+        /**
+         * Asks the other node to release the snapshot. If the request is lost, that node releases it after an idle
+         * timeout.
+         */
         @Override
         public void close() {
             if (prepared != null) {

@@ -145,7 +145,7 @@ final class ReplicaInspection {
             String json = handler.showCommand(command);
             return json != null ? json : Excerpt.json(handler.describe(command));
         } catch (RuntimeException e) {
-            // Without its type nothing tells which values are sensitive, and the message may quote them.
+            // Shows neither the command nor the error message: without the type, sensitive values cannot be masked.
             return Excerpt.json("a command of " + command.length + " bytes that this node cannot decode");
         }
     }

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class RuntimeFactory implements NodeFactory {
     private final NodeEnvironment environment;
 
-    /** For the service loader. */
+    /** Creates a factory that uses real files and sockets. Called by the service loader. */
     public RuntimeFactory() {
         this(NodeEnvironment.REAL);
     }

@@ -26,7 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members and the leader of placed shards from any node, on the caller's thread.
+ * Changes the members and the leader of shards that are replicated on selected nodes only. Works from any node, on the
+ * caller's thread.
  *
  * <p>It derives each request from the leader's newest report, so a call can be repeated after any failure.
  */
@@ -105,7 +106,10 @@ final class ShardMover {
                                 member.standing() == Membership.Standing.VOTER && wanted.contains(member.key()));
     }
 
-    /** Returns the next request: new learners, then another leader, then one joint change. Null means wait. */
+    /**
+     * Returns the next request that moves a shard to the wanted nodes: first add them as learners, then swap the voters
+     * in one joint change. Returns null if the caller must wait.
+     */
     private @Nullable AdminRequest step(LeaderReport report, Map<Long, String> wanted) {
         Membership members = report.members();
         List<MemberChange> learners = new ArrayList<>();
@@ -120,7 +124,7 @@ final class ShardMover {
                     learners.add(MemberChange.addLearner(node.getValue(), address));
                 }
             } else if (member.standing() != Membership.Standing.VOTER) {
-                // The replica votes only by a configuration that names its data directory.
+                // A new replica cannot vote until the configuration records its data directory id.
                 waits |= MemberInfo.of(member).data() == 0;
                 changes.add(MemberChange.promote(node.getValue()));
             }

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Answers the {@link BackupRequest}s of other nodes: pauses writes, and lends snapshots of shards. Thread-safe. */
+/**
+ * Answers the {@link BackupRequest}s of other nodes: pauses writes, and keeps snapshots of shards open for those nodes
+ * to read. Thread-safe.
+ */
 final class SnapshotLender {
     private static final byte[] NOTHING = {};
     private static final int LOANS_MAX = 4096;
@@ -34,7 +37,7 @@ final class SnapshotLender {
         final LocalSnapshot snapshot;
         final CompletableFuture<byte[]> description = new CompletableFuture<>();
         final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        // The end of the wait for the snapshot, and after that the end of the idle time.
+        // The time at which this loan expires: first the deadline for taking the snapshot, then the idle timeout.
         volatile long deadline;
 
         Loan(LocalSnapshot snapshot, long deadline) {
@@ -130,7 +133,9 @@ final class SnapshotLender {
         return out.array();
     }
 
-    /** Begins a loan, which holds no thread while it waits. */
+    /**
+     * Prepares a snapshot for another node's backup and keeps it open. No thread is held while the snapshot is written.
+     */
     private void lend(Key key, BackupRequest request, CompletableFuture<byte[]> answer) {
         LocalGroup shard = parts.groups().values().stream()
                 .filter(group -> group.driver().id() == key.group)
@@ -160,7 +165,10 @@ final class SnapshotLender {
         repeater.start(() -> keep(key, loan));
     }
 
-    /** Describes a snapshot when it is stored, and ends its loan when it is closed or idle. */
+    /**
+     * Checks a lent snapshot periodically: reports its index and size once it is stored, and releases it once it is
+     * closed or idle. Returns the delay until the next check, or empty after the release.
+     */
     private Optional<Duration> keep(Key key, Loan loan) {
         long now = host.nanoTime();
         boolean late = loan.deadline - now <= 0;

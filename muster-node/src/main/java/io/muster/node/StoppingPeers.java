@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 final class StoppingPeers {
     private static final String TOPIC = "muster.stopping";
 
-    /** Most transfers end sooner, and need no question. */
+    /**
+     * The delay before a peer is asked whether it is stopping, and between repeats. Most leadership transfers finish
+     * sooner.
+     */
     private static final Duration PERIOD = Duration.ofMillis(250);
 
     private final Requests requests;
@@ -24,7 +27,7 @@ final class StoppingPeers {
     private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
     private final Map<String, Long> askAt = new HashMap<>();
 
-    /** Starts to answer the same question. */
+    /** Creates an instance, and starts to tell peers that ask whether this node is stopping. */
     StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
         this.requests = requests;
         this.environment = environment;

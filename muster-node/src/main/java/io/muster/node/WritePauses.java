@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The pauses that backups request of the leaders on this node. Thread-safe.
+ * Pauses writes in the groups that this node leads, on behalf of backups. Thread-safe.
  *
  * <p>Each pause ends by itself, so a backup whose node fails cannot block writes. A pause that is lost or ends early
  * only makes its backup try again.
@@ -18,7 +18,7 @@ final class WritePauses {
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
 
-    // The end of the pause of each attempt. Only the event loop uses it.
+    // The time at which each pause ends, by backup attempt id. Only the event loop uses it.
     private final Map<Long, Long> ends = new TreeMap<>();
 
     WritePauses(NodeComponents parts, Mailbox<Request> loop) {
@@ -26,7 +26,7 @@ final class WritePauses {
         this.loop = loop;
     }
 
-    /** Pauses writes for an attempt, or ends its pause if the length is zero. */
+    /** Pauses writes for a backup attempt, or ends its pause if the length is zero. */
     void set(long attempt, Duration length) {
         long end = parts.environment().nanoTime() + Math.min(length.toNanos(), LONGEST.toNanos());
         loop.offer(new Request.Run(() -> apply(attempt, end)));
@@ -39,7 +39,7 @@ final class WritePauses {
         long left = ends.values().stream()
                 .mapToLong(each -> each - now)
                 .max()
-                // The event loop reads its clock only once in an iteration.
+                // A time well in the past, because the event loop reads its clock only once per iteration.
                 .orElse(-LONGEST.toNanos());
         parts.groups().values().forEach(group -> group.driver().pauseWritesUntil(now + left));
     }

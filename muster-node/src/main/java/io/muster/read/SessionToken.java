@@ -36,7 +36,10 @@ public record SessionToken(UUID cluster, String group, long index) {
         }
     }
 
-    /** Every write creates a token, so this avoids a regular expression. */
+    /**
+     * Returns whether a name is a valid group name. It avoids a regular expression, because every write creates a
+     * token.
+     */
     private static boolean isGroupName(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);

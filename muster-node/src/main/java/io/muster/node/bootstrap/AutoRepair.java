@@ -42,7 +42,7 @@ public final class AutoRepair implements StartupPhase {
     private final Set<PeerAddress> configured = new LinkedHashSet<>();
     private List<PeerAddress> found = List.of();
     private List<PeerAddress> told = List.of();
-    // The voters that have confirmed this node's membership in the current round, and the number of all voters.
+    // The ids of the voters that have confirmed this node's membership in the current round of probes.
     private final Set<String> well = new TreeSet<>();
     private int voters;
     private boolean asked;

@@ -57,7 +57,7 @@ public final class ClusterFormation implements StartupPhase {
     private long changedAt;
     private long askAt;
     private boolean asked;
-    // The cluster that a peer has reported, when it was first reported, and whether this node is a member.
+    // The id of the existing cluster that a peer has reported; unknown until then.
     private ClusterId cluster = ClusterId.UNKNOWN;
     private long knownSince;
     private boolean member;
@@ -81,7 +81,8 @@ public final class ClusterFormation implements StartupPhase {
         this.policy = policy;
         this.discovery = discovery;
         Set<PeerAddress> bare = new LinkedHashSet<>();
-        // A restore needs the answers of named peers too. Only a restore brings a fully named list here.
+        // A restore needs the answers of peers with configured ids too. If all peers have ids, this class is used only
+        // for a restore.
         boolean asksAll = policy.offers() || InitialVoters.allNamed(config);
         for (MusterConfig.Peer peer : config.peers().list()) {
             if (peer.id() == null || joins || (asksAll && !config.node().id().equals(peer.id()))) {
@@ -97,7 +98,7 @@ public final class ClusterFormation implements StartupPhase {
         this.listed = bare;
     }
 
-    /** Looks up the addresses and repeats the questions that are due. */
+    /** Polls discovery, and probes the peer addresses again if that is due. */
     void ask(long time) {
         now = time;
         List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
@@ -175,7 +176,10 @@ public final class ClusterFormation implements StartupPhase {
         return heard.values().stream().anyMatch(answer -> answer.id.equals(id));
     }
 
-    /** Returns whether discovery lists this node. A file need not, because it lists all peers at once. */
+    /**
+     * Returns whether discovery has returned this node's own address. A discovery file is exempt, because it lists all
+     * peers at once.
+     */
     private boolean isListed() {
         return lookedUp
                 && (config.peers().discoveryFile() != null

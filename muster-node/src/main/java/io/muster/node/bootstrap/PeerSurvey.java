@@ -54,7 +54,9 @@ public final class PeerSurvey implements Transport.Receiver {
         return survey.clusters;
     }
 
-    /** A probe's connection also ends after its answer. */
+    /**
+     * Polls the transport and returns whether its probe connection has closed, either after the answer or by a failure.
+     */
     private boolean hasEnded(Transport transport) {
         transport.poll(POLL_NANOS, this);
         return transport instanceof NioTransport sockets

@@ -39,7 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreFormation implements StartupPhase {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** The time in which candidates that start together find each other, if their ids are not configured. */
+    /**
+     * How long a node waits for other nodes with a backup to appear before it restores, if peer ids are not configured.
+     */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
     private final MusterConfig config;
@@ -50,16 +52,13 @@ public final class RestoreFormation implements StartupPhase {
     private final ClusterFormation peers;
     private final RandomGenerator random;
 
-    // The last offer of each peer. It outlasts silence, because that peer may be restoring.
+    // The backup that each peer last announced, by node id. It is kept when the peer stops answering, because the peer
+    // may be busy restoring.
     private final Map<String, RestoreOffer> offers = new TreeMap<>();
     private boolean changed = true;
     private long changedAt;
 
-    /**
-     * Starts to offer the backup.
-     *
-     * @param policy the handshake policy of the transport
-     */
+    /** Creates the phase, and starts to announce this node's backup in the handshakes of {@code policy}. */
     public RestoreFormation(
             RestoredCluster rules,
             StagedBackup backup,

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node without a cluster tells its peers about the backup that it holds. It travels in the labels of the
+ * The announcement by a node without a cluster that it holds a backup to restore. It is sent in the labels of the
  * handshake, which such a node does not use otherwise.
  *
  * @param sha256 the checksum of the backup
@@ -16,7 +16,7 @@ record RestoreOffer(String sha256, Stage stage) {
     enum Stage {
         /** The node is a learner or a witness, so another node must restore. */
         JOINS,
-        /** The node could restore. */
+        /** The node is able to restore, and waits to learn whether another node will. */
         WAITS,
         /** The node has begun to restore. */
         RESTORES

@@ -112,8 +112,8 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Checks that this node may join a running cluster instead of restoring. A configured backup may have been
-     * forgotten long ago, so it never prevents that.
+     * Checks that this node may join a running cluster instead of restoring its backup. A backup named by {@code
+     * muster.restore.from} never prevents joining, because the key may be left over from an earlier restore.
      */
     void checkJoin(StagedBackup backup, ClusterId running) {
         if (isFrom(backup, running)) {

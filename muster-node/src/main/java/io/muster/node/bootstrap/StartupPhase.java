@@ -4,7 +4,7 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.transport.Transport;
 import java.util.Optional;
 
-/** What a node waits for before it can open its log. Not thread-safe. */
+/** A phase of startup in which a node waits for answers from its peers before it opens its log. Not thread-safe. */
 public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, RestoreFormation, AutoRepair {
     /**
      * Evaluates the answers so far and sends the probes that are due.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * completes it, or a platform thread if the call is part of Muster's own work.
  */
 public final class CallFuture<T> extends CompletableFuture<T> {
-    /** Outcome that has been settled, though the future may not show it yet. */
+    /** The decided result or failure of the call, which may not have completed the future yet. */
     private final class Settled implements Runnable {
         private final @Nullable T value;
         private final @Nullable Throwable failure;
@@ -50,7 +50,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
 
     private final NodeEnvironment environment;
     private final boolean system;
-    // null, the thread that waits, or a Settled
+    // Null at first, then the waiting thread if there is one, and finally the {@link Settled} outcome.
     private volatile @Nullable Object state;
 
     public CallFuture(NodeEnvironment environment) {
@@ -58,25 +58,17 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         this.system = SystemThreads.callerIsSystem(environment);
     }
 
-    /**
-     * Settles the outcome; the first one counts.
-     *
-     * @return whether this was the first
-     */
+    /** Sets the result unless an outcome is already set, and returns whether it did. */
     public boolean settle(@Nullable T value) {
         return settle(new Settled(value, null));
     }
 
-    /**
-     * Settles a failure; the first outcome counts.
-     *
-     * @return whether this was the first
-     */
+    /** Sets the failure unless an outcome is already set, and returns whether it did. */
     public boolean settleFailure(Throwable failure) {
         return settle(new Settled(null, failure));
     }
 
-    /** Whether the outcome is settled. */
+    /** Returns whether the outcome is set, even if the future is not complete yet. */
     public boolean settled() {
         return state instanceof CallFuture<?>.Settled;
     }
@@ -169,7 +161,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    // Also wakes the waiting thread, because a caller may complete, cancel or time out the future itself.
+    // Completes the future and wakes the waiting thread, which would otherwise miss a completion by user code.
 
     @Override
     public boolean complete(@Nullable T value) {

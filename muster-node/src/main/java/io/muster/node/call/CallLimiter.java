@@ -61,7 +61,7 @@ public final class CallLimiter {
      * Admits a call, waiting for capacity unless {@code muster.limits.when-full} forbids that. The limit on calls in
      * flight also bounds the waiting callers; further ones are refused at once.
      *
-     * @param deadline in nanoseconds
+     * @param deadline the monotonic time in nanoseconds at which to stop waiting
      * @return null if the call is admitted and must {@link #leave}, otherwise the refusal
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id, long deadline) {

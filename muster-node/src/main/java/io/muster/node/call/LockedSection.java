@@ -54,7 +54,7 @@ public final class LockedSection {
     /**
      * Rejects a blocking call if this thread is in a section.
      *
-     * @param call what is called, such as {@code a write}
+     * @param call a description of the call for the error message, such as {@code a write}
      */
     public static void forbid(String call) {
         if (active()) {

@@ -14,7 +14,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         this.group = group;
     }
 
-    /** All writes of a group up to this one are durable. */
+    /** Reports that the group's log writes up to a sequence number are durable. */
     public static final class Persisted extends LoopEvent {
         public final long sequence;
 
@@ -24,7 +24,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** Entries were read from the log. */
+    /** Delivers entries that were read from the log. */
     public static final class Fetched extends LoopEvent {
         public final long reader;
         public final List<Entry> entries;
@@ -36,7 +36,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** A batch was applied, and the event loop must answer the listed calls. */
+    /** Reports that a batch was applied, with the calls that the event loop must answer. */
     public static final class Applied extends LoopEvent {
         public final long index;
         public final List<AppliedCall> settled;
@@ -48,14 +48,16 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** A caller on another node waits for an entry that this node has applied. */
+    /**
+     * Asks the leader to send its commit index promptly, because a caller on another node waits for an applied entry.
+     */
     public static final class CommitAwaited extends LoopEvent {
         public CommitAwaited(int group) {
             super(group);
         }
     }
 
-    /** A snapshot of the local state is durable. */
+    /** Reports that a snapshot of the local state is durable. */
     public static final class SnapshotTaken extends LoopEvent {
         public final SnapshotMark mark;
         public final long retain;
@@ -67,7 +69,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** A snapshot of another node is durable here. */
+    /** Reports that a snapshot downloaded from another node is durable. */
     public static final class SnapshotFetched extends LoopEvent {
         public final SnapshotMark mark;
 
@@ -77,7 +79,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** The divergence checks have a message for a peer. */
+    /** Asks the event loop to send a message of the divergence detector to a peer. */
     public static final class ToPeer extends LoopEvent {
         public final long peer;
         public final Payload payload;

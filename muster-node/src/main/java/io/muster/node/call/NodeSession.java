@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * opens a new session and the old one expires. Thread-safe.
  */
 public final class NodeSession {
-    /** Smaller than the window that replicas keep, so that they never discard the result of an unanswered call. */
+    /**
+     * The maximum span of unanswered sequence numbers. Replicas keep results for a larger span, so they never discard
+     * the result of an unanswered call.
+     */
     public static final int WINDOW = 1 << 15;
 
     private static final int BLOCK = 1 << 9;
@@ -28,7 +31,7 @@ public final class NodeSession {
 
     /** The state of this session on the replicas. */
     public enum State {
-        /** Not registered yet. */
+        /** The session is not registered on the replicas yet. */
         NEW,
         /** The command that opens the session is in flight. */
         OPENING,
@@ -39,26 +42,22 @@ public final class NodeSession {
     }
 
     public final long id;
-    /** Changed by the loop only. */
+    /** The state of the session. Only the event loop changes it. */
     public volatile State state = State.NEW;
 
     private final AtomicLong next = new AtomicLong(1);
     private final AtomicLong floor = new AtomicLong(1);
-    // A ring of sequence numbers, negative when claimed and positive when resolved. Only a newer number may overwrite a
-    // slot, so a late duplicate cannot resolve another call.
+    // A ring buffer of sequence numbers, stored negative while in use and positive once answered. Only a newer number
+    // may overwrite a slot, so a late duplicate cannot mark another call as answered. Its blocks are allocated on first
+    // use, because a node may have many idle groups.
     private final AtomicReferenceArray<@Nullable AtomicLongArray> places =
-            new AtomicReferenceArray<>(WINDOW / BLOCK); // Blocks are allocated on first use, because a node may have
-    // many idle groups.
+            new AtomicReferenceArray<>(WINDOW / BLOCK);
 
     NodeSession(long id) {
         this.id = id;
     }
 
-    /**
-     * Takes the next number.
-     *
-     * @return the number, 0 if the window is used up
-     */
+    /** Allocates the next sequence number, or returns 0 if {@link #WINDOW} numbers are outstanding. */
     long draw() {
         while (true) {
             long number = next.get();
@@ -107,7 +106,10 @@ public final class NodeSession {
         return open(number) && number > Math.abs(seen) && block.compareAndSet(place, seen, -number);
     }
 
-    /** Advances the floor to the lowest unresolved number, but keeps the newest {@link #KEPT} numbers. */
+    /**
+     * Advances {@link #ackBelow} to the lowest unanswered sequence number, but not into the newest {@link #KEPT}
+     * numbers.
+     */
     public void advance() {
         long at = floor.get();
         while (at < next.get() - KEPT && block(at).get((int) (at % BLOCK)) == at) {
@@ -121,7 +123,9 @@ public final class NodeSession {
         return floor.get();
     }
 
-    /** Whether a number is one of those that replicas still keep for this node. */
+    /**
+     * Returns whether a sequence number is allocated and not yet acknowledged, so that replicas still keep its result.
+     */
     boolean open(long number) {
         return number >= floor.get() && number < next.get();
     }

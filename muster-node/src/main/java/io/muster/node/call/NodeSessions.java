@@ -27,7 +27,7 @@ public final class NodeSessions {
         return new NodeSession(Math.max(1, random.nextLong() & Long.MAX_VALUE));
     }
 
-    /** The session of new calls. */
+    /** Returns the session that new calls use. */
     public NodeSession current() {
         return current;
     }
@@ -68,7 +68,7 @@ public final class NodeSessions {
         }
     }
 
-    /** Allocates and claims an id, so that any later call with it counts as a retry. */
+    /** Allocates a command id and marks it as used, so that any later call with it counts as a retry. */
     public Drawn drawForUse() {
         Drawn drawn = draw();
         boolean first = drawn.session().claim(drawn.id().sequence());

@@ -23,13 +23,13 @@ public final class ReadCall extends Request {
     }
 
     public final Need need;
-    /** For {@link Need#SEEN} and {@link Need#INDEX}. */
+    /** The log index to wait for, if the need is {@link Need#SEEN} or {@link Need#INDEX}. */
     public final long index;
-    /** Settled when the query may run. */
+    /** Completes when the query may run. */
     public final CallFuture<Boolean> mayRun;
 
     public final long deadline;
-    /** Why the last round failed. Loop only. */
+    /** Why the last read-index request failed, or null. Only the event loop uses it. */
     public @Nullable MusterException refusal;
 
     /** The answer to {@link Need#COMMIT_INDEX}. */

@@ -68,7 +68,7 @@ public final class RefusalMapper {
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
     }
 
-    /** Text for the node that forwarded the call. */
+    /** Returns the text that reports a refusal to the node that forwarded the call. */
     public static String text(MusterException refusal) {
         return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
     }

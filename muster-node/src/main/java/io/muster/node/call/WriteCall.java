@@ -19,10 +19,10 @@ public final class WriteCall extends Request implements Waiter {
             AtomicIntegerFieldUpdater.newUpdater(WriteCall.class, "over");
 
     public final EntryKind kind;
-    /** Size that was admitted. */
+    /** The number of bytes that this call has reserved in the {@link CallLimiter}. */
     public final int bytes;
 
-    /** The envelope. Its bytes never change once it was {@link #attempted}. */
+    /** The log entry's payload: the command with its header. It does not change after the first attempt. */
     public volatile byte[] envelope;
 
     public volatile CommandId id;
@@ -40,11 +40,12 @@ public final class WriteCall extends Request implements Waiter {
     public final @Nullable String key;
 
     public final CallFuture<CommandResult> future;
-    // Separate from the future, so that capacity is released before the caller can make its next call.
+    // 1 once the call has ended, otherwise 0. It is set before the future completes, so that the call's capacity is
+    // released before the caller can make another call.
     private volatile int over;
     private final @Nullable CallLimiter admission;
 
-    /** Order of arrival at the loop. */
+    /** The position of this call in the order of arrival at the event loop; 0 until it arrives. */
     @ConfinedTo("loop")
     public long order;
 
@@ -52,7 +53,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long token;
 
-    /** Node key of the leader that has the attempt. */
+    /** The key of the leader to which the current attempt was forwarded. */
     @ConfinedTo("loop")
     public long peer;
 
@@ -98,7 +99,7 @@ public final class WriteCall extends Request implements Waiter {
      * The parameters of a write.
      *
      * @param kind COMMAND, or SESSION for the call that opens a session
-     * @param envelope has no timestamp yet; the call takes ownership
+     * @param envelope the command with its header, not yet timestamped; the call takes ownership of the array
      * @param session null unless the id belongs to a session of this node
      * @param ownId whether the id was allocated for this call alone
      * @param forward whether the call may be forwarded to another node
@@ -116,7 +117,7 @@ public final class WriteCall extends Request implements Waiter {
             boolean forward,
             @Nullable String key) {}
 
-    /** Whether the caller has its answer. */
+    /** Returns whether the caller has its answer. */
     public boolean settled() {
         return over != 0;
     }

@@ -151,7 +151,10 @@ public final class GroupHandle implements Group {
         }
     }
 
-    /** The id of a call, its session if that is this node's current one, and whether the id is unused so far. */
+    /**
+     * The command id of a call, its session if that is this node's current session, and whether the id is used for the
+     * first time.
+     */
     private record Name(@Nullable NodeSession session, CommandId id, boolean fresh) {}
 
     /** A write that is under way, or was refused. */
@@ -418,7 +421,7 @@ public final class GroupHandle implements Group {
         return status.get();
     }
 
-    /** Sets the answer of {@link #isLocal}, before the handle is shared. */
+    /** Sets the supplier to which {@link #isLocal} delegates. Must be called before the handle is shared. */
     public void localWhile(BooleanSupplier holds) {
         local = holds;
     }

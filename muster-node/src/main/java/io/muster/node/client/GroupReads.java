@@ -89,11 +89,11 @@ public final class GroupReads {
         private final long maxNanos;
         private final long seen;
         private final Supplier<T> query;
-        // Whether the loop has answered a request that was made after this read began.
+        // Whether the event loop was asked to confirm this read. It is checked only after that request has succeeded.
         private boolean confirmed;
         // Whether the lease expired during the read, so that the quorum must confirm it.
         private boolean outlived;
-        // Whether the permission to read expires, and when.
+        // Whether the read relies on a lease or a staleness bound, which must be checked again after the query.
         private boolean ends;
         private long until;
 
@@ -108,7 +108,7 @@ public final class GroupReads {
             }
         }
 
-        /** Whether the state may be read now. */
+        /** Returns whether the state may be read now. */
         boolean mayRead() {
             ends = false;
             if (confirmed && (level == Consistency.LINEARIZABLE || level == Consistency.LEASE)) {
@@ -140,7 +140,7 @@ public final class GroupReads {
             return true;
         }
 
-        /** The lease of this node if it holds now. */
+        /** Returns this node's leader lease, or null if it has none or the lease has expired. */
         private ReadLeases.@Nullable Lease lease() {
             ReadLeases.Lease lease = outlived ? null : readLeases.lease();
             return lease != null && lease.until() - environment.nanoTime() > 0 ? lease : null;
@@ -236,7 +236,7 @@ public final class GroupReads {
      * @param seen index that the session has seen, or {@link #NO_SESSION}
      */
     <T extends @Nullable Object> T read(ReadOptions options, long seen, Supplier<T> query) {
-        // Also where this read would not wait now: a command must fail alike on every replica.
+        // Rejected even if this read would not block now, because a command must fail in the same way on every replica.
         if (options.level() != Consistency.LOCAL) {
             LockedSection.forbid("a read above LOCAL");
         }
@@ -292,7 +292,7 @@ public final class GroupReads {
             }
             MusterException gone = lifetime.gone(null);
             if (gone != null) {
-                // the loop may not know the group any more
+                // The event loop may already have removed the group.
                 call.mayRun.settleFailure(gone);
             }
             return call.mayRun;

@@ -11,31 +11,31 @@ public interface GroupView {
         return null;
     }
 
-    /** Term that this node leads, confirmed by its quorum; else 0. */
+    /** Returns the current term if this node is the leader and a quorum has recently confirmed it; otherwise 0. */
     default long leadingTerm() {
         return 0;
     }
 
-    /** Why this node is not ready, null if it is. */
+    /** Returns why this node is not ready, or null if it is ready. */
     @Nullable
     String reason();
 
-    /** Whether a node is a member and in contact. */
+    /** Returns whether a node is a member and in contact. */
     default boolean reached(long member) {
         return false;
     }
 
-    /** Members that this node is in contact with, itself included. */
+    /** Returns the reachable members, including this node. */
     default List<Member> members() {
         return List.of();
     }
 
-    /** Highest index known to be committed. */
+    /** Returns the highest index known to be committed. */
     default long committed() {
         return 0;
     }
 
-    /** Highest index applied. */
+    /** Returns the highest applied index. */
     default long applied() {
         return 0;
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether this node is ready to serve a group, by the standard that {@code muster.health} configures. */
 public final class Readiness {
-    /** Code of the reason that only a change of configuration can remove. */
+    /** The error code for a group in which no voter is configured to be eligible as leader. */
     public static final String NO_ELIGIBLE_LEADER = "MUSTER-0605";
 
     private static final String NOT_READY = "MUSTER-0103";
@@ -28,7 +28,7 @@ public final class Readiness {
      * Why a node is not ready.
      *
      * @param code error code, such as {@code MUSTER-0102}
-     * @param text the fact and its values
+     * @param text the description of the reason
      */
     public record Reason(String code, String text) {
         /** Splits a message that starts with its code. */
@@ -48,7 +48,8 @@ public final class Readiness {
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
-    // The shards whose lost replica may be on its way. It votes again shortly before it serves.
+    // The shards whose replica this node has lost and may be restoring. They are tracked because such a replica becomes
+    // a voter again shortly before it can serve.
     private final Set<GroupStateMachine> refilling = ConcurrentHashMap.newKeySet();
 
     Readiness(NodeContext context, NodeHealth health) {
@@ -105,7 +106,10 @@ public final class Readiness {
                         + seen.status().leaderCommit() + ", behind for " + lagMillis + " ms");
     }
 
-    /** Replacing the next node before this one has its replicas back could cost a shard its quorum. */
+    /**
+     * Returns why this node is not ready for a shard without a local replica, or null if it is ready. It is not ready
+     * while a lost replica is being restored, because replacing another node then could cost the shard its quorum.
+     */
     private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
         boolean lostData = context.peerAdmission().identity().isQuarantined()
                 || context.peerAdmission().wasQuarantined();
@@ -165,8 +169,8 @@ public final class Readiness {
     }
 
     /**
-     * Whether a new group waits for members that still run an older release without it. Such a group counts as ready.
-     * Otherwise a rolling upgrade that waits for readiness would never reach the next node.
+     * Returns whether a new group waits for members that still run an older release without it. Such a group counts as
+     * ready. Otherwise a rolling upgrade that waits for readiness would never reach the next node.
      */
     boolean awaitsRelease(PublishedStatus seen) {
         return seen.remote() == null

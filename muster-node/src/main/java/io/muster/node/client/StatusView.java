@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It never blocks. Thread-safe.
  */
 public final class StatusView {
-    /** A member is behind if it lacks more entries than are usually on their way. */
+    /** The number of entries by which a member may trail the leader before it is reported as lagging. */
     private static final long LAG_ENTRIES = 1024;
 
     private final NodeContext context;
@@ -55,14 +55,17 @@ public final class StatusView {
         this.threads = threads;
     }
 
-    /** Term that this node leads, confirmed by its quorum within the election timeout; else 0. */
+    /**
+     * Returns the current term if this node is the leader and a quorum has confirmed it within the election timeout;
+     * otherwise 0.
+     */
     public long leadingTerm(PublishedStatus seen, long now) {
         boolean fresh = contactNanos(seen.status(), now)
                 < config.timing().electionTimeout().toNanos();
         return fresh && node.phase() != Phase.HALTED && node.phase() != Phase.STOPPED ? seen.leadingTerm() : 0;
     }
 
-    /** Age of the last proof that the leader of this term has a quorum. */
+    /** Returns the time since the leader of this term was last known to have a quorum. */
     private long contactNanos(Status status, long now) {
         return age(status.quorumContact(), now);
     }
@@ -100,19 +103,19 @@ public final class StatusView {
         return Abandonment.applies(context, seen);
     }
 
-    /** Whether a node is a member and in contact. */
+    /** Returns whether a node is a member and in contact. */
     public boolean reached(PublishedStatus seen, long key) {
         return seen.status().membership().member(key) != null && failureDetector.alive(key);
     }
 
-    /** All members that are in contact, this node included if it is one. */
+    /** Returns the reachable members, including this node if it is a member. */
     List<Member> inContact(PublishedStatus seen, long now) {
         return members(seen.status(), seen.status().membership(), now).stream()
                 .filter(member -> member.state() != Member.State.UNREACHABLE)
                 .toList();
     }
 
-    /** How long the state has been behind what the leader has committed. */
+    /** Returns how long the applied index has been behind the leader's commit index. */
     private static long lagMillis(PublishedStatus seen, GroupStateMachine state, long now) {
         boolean level = state.applied() >= seen.lag().upTo();
         return level ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;

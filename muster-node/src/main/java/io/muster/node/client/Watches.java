@@ -77,7 +77,9 @@ public final class Watches implements Conditions {
         this.view = view;
     }
 
-    /** Returns the subscriptions of the group, which like conditions may precede its replica. */
+    /**
+     * Returns the group's subscriptions. They are held here because callers may subscribe before the replica exists.
+     */
     public NoticeHub notices() {
         return notices;
     }

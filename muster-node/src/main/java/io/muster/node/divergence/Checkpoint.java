@@ -34,7 +34,7 @@ record Checkpoint(
         return new Checkpoint(index, from, results, state, hashes);
     }
 
-    /** Whether the state machine has no digest at all. */
+    /** Returns whether the state machine has no digest at all. */
     boolean lacksDigest() {
         return state != null && state == 0;
     }

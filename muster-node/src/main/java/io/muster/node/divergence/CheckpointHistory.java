@@ -28,7 +28,7 @@ final class CheckpointHistory {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** A checkpoint of this replica, with the peers that were sent its trail. */
+    /** A checkpoint of this replica, with its per-entry result hashes and the peers to which those were sent. */
     record Own(Checkpoint checkpoint, ResultTrail trail, Set<Long> explainedTo) {}
 
     private final DivergenceContext context;
@@ -48,7 +48,7 @@ final class CheckpointHistory {
         this.digestedAt = context.now();
     }
 
-    /** Forgets everything, because the state was replaced. */
+    /** Discards all checkpoints, after the state was replaced. */
     void restart(long logMillis) {
         kept.clear();
         trail = new ResultTrail(state.lastIndex());

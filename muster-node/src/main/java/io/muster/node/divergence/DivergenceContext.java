@@ -36,7 +36,10 @@ public record DivergenceContext(
         return Math.min(CHUNK_BYTES_MAX, config.limits().frameSize() / 2);
     }
 
-    /** Both sides of a repair hold the encoded state in memory. */
+    /**
+     * Returns the maximum size of a state that a repair transfers. It is limited because both nodes hold the encoded
+     * state in memory.
+     */
     static long transferBytesMax() {
         return Math.min(TRANSFER_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
     }

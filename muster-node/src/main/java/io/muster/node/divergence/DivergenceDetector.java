@@ -62,12 +62,12 @@ public final class DivergenceDetector {
         this.donor = new StateDonor(context, state);
     }
 
-    /** Describes the current difference, or returns null if there is none; on any thread. */
+    /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
     public @Nullable String difference() {
         return difference;
     }
 
-    /** Whether this replica is in the minority and must serve no reads; on any thread. */
+    /** Returns whether this replica differs from the majority and must not serve reads. Thread-safe. */
     public boolean isQuarantined() {
         return quarantined;
     }
@@ -123,7 +123,8 @@ public final class DivergenceDetector {
     }
 
     /**
-     * Called about once a second. Returns whether it completed a repair.
+     * Advances a running repair, or takes a checkpoint of an idle state. Called about once a second. Returns whether a
+     * repair has completed.
      *
      * @param groups how many groups share this applier
      */
@@ -163,7 +164,7 @@ public final class DivergenceDetector {
         return members().members().size() > 1;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Asked for every entry; only a new configuration brings a new payload.
+    @SuppressWarnings("ReferenceEquality") // Runs for every entry; the payload changes only with the configuration.
     private Membership members() {
         if (state.members() != encodedMembers) {
             encodedMembers = state.members();

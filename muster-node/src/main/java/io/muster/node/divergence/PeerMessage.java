@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * uses, so a release without these checks ignores it.
  */
 public sealed interface PeerMessage {
-    /** The token of the replies that carry these messages. */
+    /** The reserved call token that marks a reply as one of these messages. */
     long TOKEN = Long.MIN_VALUE;
 
     /** The hashes of the sender, which runs the given release of the application. */
@@ -22,7 +22,7 @@ public sealed interface PeerMessage {
     /** Asks for a chunk of the receiver's state as of the given index or later. Offset 0 starts a transfer. */
     record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
 
-    /** A chunk of the state at an index. */
+    /** A chunk of the sender's encoded state as of a log index. */
     record Chunk(long transfer, long index, int total, int offset, Payload bytes) implements PeerMessage {}
 
     default Payload encode() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the results of the entries between two checkpoints, to name the first entry at which replicas differ. */
 final class ResultTrail {
-    /** A checkpoint ends a trail at this many entries at the latest. */
+    /** The maximum number of entries between two checkpoints. */
     static final int ENTRIES_MAX = 1 << 14;
 
     private static final long MIXER = 0x9E3779B97F4A7C15L;
@@ -37,7 +37,7 @@ final class ResultTrail {
         return new Checkpoint(from + size, from, hash, state, null);
     }
 
-    /** Returns the hashes up to an index. */
+    /** Encodes the result hashes of the entries up to a log index. */
     Payload encode(long index) {
         ByteBuffer bytes = ByteBuffer.allocate(Short.BYTES * (int) (index - from));
         bytes.asShortBuffer().put(hashes, 0, (int) (index - from));

@@ -73,7 +73,7 @@ final class StateDonor {
         }
     }
 
-    /** Fails before the copy of a large state exhausts the heap. */
+    /** A buffer that throws before the copy of a large state can exhaust the heap. */
     private static final class BoundedBuffer extends ByteArrayOutputStream {
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) {

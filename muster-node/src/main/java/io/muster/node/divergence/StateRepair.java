@@ -89,7 +89,7 @@ final class StateRepair {
         }
     }
 
-    /** Whether the transfer has failed so often that the replicas must be compared again. */
+    /** Returns whether the transfer has failed so often that the replicas must be compared again. */
     boolean hasFailed() {
         return attempts > ATTEMPTS_MAX;
     }

@@ -15,11 +15,12 @@ public final class AnswerRunner {
     /** The name of the threads that run callers' stages. */
     public static final String THREAD = "muster-answer";
 
-    /** The instance for all nodes, like the scheduler of virtual threads. */
+    /** The instance that all nodes in this process share. */
     public static final AnswerRunner PROCESS = new AnswerRunner(task -> ShortTasks.PROCESS.run(THREAD, task));
 
     private final Executor threads;
-    // The limit on calls in flight paces the producers, and a blocked stage does not stop the consumers.
+    // The completions that wait to run. The queue needs no bound, because the number of calls in flight is limited and
+    // a blocked callback does not stop it from draining.
     private final Queue<Runnable> answers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean spare = new AtomicBoolean();
     private final Runnable drain = this::drain;

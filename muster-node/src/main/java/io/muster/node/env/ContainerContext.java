@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Apply it outside of any transaction: a server rolls back a transaction that is still open when the context ends.
  */
 public final class ContainerContext {
-    /** Stands for a program outside of an application server. */
+    /** The empty context, used outside an application server. */
     public static final ContainerContext NONE = new ContainerContext(null);
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** Otherwise Open Liberty starts a local transaction, which keeps each closed connection until the task ends. */
+    /**
+     * The execution properties of the contextual proxy. Without them Open Liberty starts a local transaction, which
+     * holds each closed connection until the task ends.
+     */
     private static final Map<String, String> PROPERTIES =
             Map.of("jakarta.enterprise.concurrent.TRANSACTION", "USE_TRANSACTION_OF_EXECUTION_THREAD");
 
@@ -67,7 +70,7 @@ public final class ContainerContext {
         attempt.finish();
     }
 
-    /** Keeps the failure of a task apart from the failures of the server. */
+    /** Wraps a task and captures its failure, to tell it apart from the server's failure to apply the context. */
     private static final class Attempt implements Runnable {
         private final Runnable task;
         private boolean begun;
@@ -87,7 +90,10 @@ public final class ContainerContext {
             }
         }
 
-        /** Rethrows a checked exception too, which Kotlin code throws without declaring it. */
+        /**
+         * Runs the task if the server did not, and otherwise rethrows its failure. That includes checked exceptions,
+         * which Kotlin code throws without declaring them.
+         */
         @SuppressWarnings("unchecked") // erased, so the cast checks nothing
         <E extends Throwable> void finish() throws E {
             if (!begun) {

@@ -8,11 +8,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the line that a cluster event gets in the log at INFO. The groups of the services have the same events at
- * nearly the same time, so they get one line when all are ready, and one when that ends. Not thread-safe.
+ * Formats cluster events for logging at INFO. The groups of the built-in services have the same events at nearly the
+ * same time, so they share one line when all are ready, and one when the first becomes unready. Not thread-safe.
  */
 final class EventLines {
-    /** These are routine, have a message of their own, or hold the application's text. */
+    /**
+     * The event types that are not logged at INFO, because they are routine, are logged elsewhere, or contain
+     * application text.
+     */
     private static final Set<Class<?>> UNLOGGED = Set.of(
             ClusterEvent.SnapshotTaken.class,
             ClusterEvent.SnapshotFailed.class,
@@ -24,7 +27,10 @@ final class EventLines {
     private final Set<String> ready = new HashSet<>();
     private Set<String> services = Set.of();
 
-    /** Sets the static groups. The first is always logged in full, so that changes of members appear once. */
+    /**
+     * Sets the names of the static groups. The first group's events are never summarized, so that membership changes
+     * are logged once.
+     */
     void groups(List<String> names) {
         services = names.stream()
                 .skip(1)
@@ -32,7 +38,7 @@ final class EventLines {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the line of an event, or null if it has none. */
+    /** Returns the log message for an event, or null if the event is not logged at INFO. */
     @Nullable
     String of(ClusterEvent event) {
         if (UNLOGGED.contains(event.getClass())) {

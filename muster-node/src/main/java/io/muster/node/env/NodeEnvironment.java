@@ -87,9 +87,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Time of day, which may jump. It is stamped into entries, within the bound of the clock guard.
-     *
-     * @return the clock
+     * Returns the wall clock, which may jump. A leader stamps its time into entries, limited by {@code
+     * muster.clock.max-skew}.
      */
     default InstantSource clock() {
         return InstantSource.system();
@@ -105,12 +104,17 @@ public interface NodeEnvironment {
         ShortTasks.PROCESS.run(name, task);
     }
 
-    /** Returns whether Muster's own work runs on {@link SystemThreads}, and not through the other methods here. */
+    /**
+     * Returns whether internal tasks run on the platform thread pools of {@link SystemThreads} instead of through
+     * {@link #run}.
+     */
     default boolean hasSystemThreads() {
         return false;
     }
 
-    /** Like {@link #run}, for a file operation of the node, which must not wait for the threads of user code. */
+    /**
+     * Runs a file operation on another thread. Unlike {@link #run}, it cannot be delayed by busy application threads.
+     */
     default void runFileTask(String name, Runnable task) {
         if (hasSystemThreads()) {
             SystemThreads.FILES.run(name, task);
@@ -119,17 +123,17 @@ public interface NodeEnvironment {
         }
     }
 
-    /** Like {@link #run}, for a task that completes a caller's future. Such tasks may share a thread. */
+    /** Runs a task that completes a caller's future on another thread. Such tasks may share a thread. */
     default void answer(Runnable task) {
         run(AnswerRunner.THREAD, task);
     }
 
-    /** Like {@link #run}, for a task that may make blocking calls to this node. */
+    /** Runs a task on another thread, on which it may make blocking calls to this node. */
     default void runBlocking(String name, Runnable task) {
         run(name, task);
     }
 
-    /** Rethrows a failure of user code that must end its thread. Only a simulated crash is one. */
+    /** Rethrows a failure caught from user code if it must end the thread. Only a simulated crash must. */
     default void rethrowIfFatal(Throwable failure) {}
 
     /** Starts a thread for {@link io.muster.Host#start}; what the task throws goes to {@code onFailure}. */
@@ -141,7 +145,7 @@ public interface NodeEnvironment {
                 .start(task);
     }
 
-    /** Waits for the whole time, unless the thread is interrupted. */
+    /** Sleeps for the given time, unless the thread is interrupted. */
     default void sleep(long nanos) throws InterruptedException {
         Thread.sleep(Duration.ofNanos(nanos));
     }
@@ -192,9 +196,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Whether replicas exchange hashes to detect divergence.
-     *
-     * @return false where an outside observer compares the replicas after every entry
+     * Returns whether replicas exchange hashes to detect divergence. A simulation that compares the replicas itself
+     * returns false.
      */
     default boolean comparesReplicas() {
         return true;

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeHealth {
     /** The component that failed, which determines the exception that callers get. */
     public enum Part {
-        /** The log. */
+        /** The log or other storage has failed. */
         LOG,
-        /** User code, or the state. */
+        /** The state machine has failed while applying an entry or loading a snapshot. */
         APPLIER,
         /** Any other component, which indicates a bug in Muster. */
         NODE
@@ -37,16 +37,16 @@ public final class NodeHealth {
 
     /** The failed component, the kind of storage failure if it is the log, and the message. */
     private record Failure(Part part, StorageException.Reason reason, String text, long index) {
-        /** Returns the text without the opening that an {@link ApplyHaltedException} adds again. */
+        /** Returns the message without the prefix that an {@link ApplyHaltedException} adds again. */
         String detail() {
             return text.startsWith(ApplyHaltedException.CODE) ? text.substring(text.indexOf(": ") + 2) : text;
         }
     }
 
-    /** Why there is no next segment of the log, and which kind of storage failure that is. */
+    /** The reason why the next log segment cannot be allocated. */
     private record Missing(StorageException.Reason reason, String text) {}
 
-    // Updated atomically, so that a concurrent start or stop does not overwrite HALTED.
+    // The life-cycle phase. It is updated atomically, so that a concurrent start or stop does not overwrite HALTED.
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
     private volatile boolean stopAnnounced;
     private volatile @Nullable Missing missing;
@@ -89,7 +89,7 @@ public final class NodeHealth {
         warning = text;
     }
 
-    /** Why the log cannot have another segment now, null if it can. */
+    /** Returns why the next log segment cannot be allocated, or null if it can. */
     public @Nullable String noSegment() {
         Missing seen = missing;
         return seen == null ? null : seen.reason.code() + " " + seen.text;
@@ -129,7 +129,7 @@ public final class NodeHealth {
         phase.compareAndSet(Phase.STARTING, Phase.RUNNING);
     }
 
-    /** Records that a stop follows, although the node still takes calls. */
+    /** Records that the node is about to stop. It still accepts calls. */
     public void announceStop() {
         stopAnnounced = true;
     }
@@ -153,7 +153,7 @@ public final class NodeHealth {
         return now == Phase.STOPPING || now == Phase.STOPPED;
     }
 
-    /** Notes a failure; false if there was one before. */
+    /** Records a failure and marks the node as halted. Returns false if a failure was already recorded. */
     public boolean fail(Part part, Throwable thrown) {
         long index = thrown instanceof ApplyHaltedException halted ? halted.index() : 0;
         boolean first = failure.compareAndSet(null, new Failure(part, reason(thrown), text(part, thrown), index));
@@ -180,7 +180,7 @@ public final class NodeHealth {
             when failed.full() ->
                 StorageException.Reason.DISK_FULL.code() + " the disk is full: " + said
                         + ". Nothing that was acknowledged is lost: free some space there, then restart this node";
-            // A thread can meet the loss before the periodic check of the files does.
+            // A thread may hit a deleted file before the periodic check detects it.
             case RuntimeException failed
             when part == Part.LOG && missesFile(failed) ->
                 StorageException.Reason.FAILED.code()
@@ -216,7 +216,7 @@ public final class NodeHealth {
         return seen == null ? null : seen.text;
     }
 
-    /** The part that failed, null if none did. */
+    /** Returns the component that failed, or null if none did. */
     @Nullable
     Part failed() {
         Failure seen = failure.get();

@@ -89,12 +89,17 @@ public final class NodeHost implements Host {
         return environment.get(future, nanos(limit));
     }
 
-    /** Saturates at 146 years, so that differences between deadlines do not overflow. */
+    /**
+     * Converts a duration to nanoseconds, capped at 146 years so that differences between deadlines do not overflow.
+     */
     private static long nanos(Duration duration) {
         return Math.clamp(TimeUnit.NANOSECONDS.convert(duration), 0, Long.MAX_VALUE / 2);
     }
 
-    /** Uses platform threads if the environment has them, and otherwise the host's own. */
+    /**
+     * Runs Muster's internal tasks on the {@link SystemThreads} if the environment uses them, and otherwise like
+     * application tasks.
+     */
     private final class OwnTasks implements SystemTasks {
         @Override
         public Thread start(String name, Runnable task) {

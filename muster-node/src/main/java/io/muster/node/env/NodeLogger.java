@@ -2,7 +2,7 @@ package io.muster.node.env;
 
 /** The name of the logger that all packages of the node runtime share. */
 public final class NodeLogger {
-    /** Users configure this name, so it does not follow the package of the class that logs. */
+    /** The logger name. Users configure it, so it does not follow the package of the class that logs. */
     public static final String NAME = "io.muster.node";
 
     private NodeLogger() {}

@@ -57,7 +57,7 @@ public final class NodeMetrics {
         return telemetry;
     }
 
-    /** Sets who gets the details of what these metrics only count. */
+    /** Sets the observer that is notified of snapshots and of changes in disk space. */
     public void observe(StorageObserver storage) {
         observer = storage;
     }
@@ -74,7 +74,7 @@ public final class NodeMetrics {
         (outcome == Outcome.UNKNOWN ? unknown : definite).increment();
     }
 
-    /** A read was answered; {@code fellBack} if it wanted a lease and there was none. */
+    /** Counts a successful read. {@code fellBack} is true for a lease read that found no valid lease. */
     public void read(Consistency level, boolean fellBack) {
         Objects.requireNonNull(reads.get(level)).increment();
         if (fellBack) {
@@ -132,7 +132,7 @@ public final class NodeMetrics {
         diskFree = bytes;
     }
 
-    /** All counters now. */
+    /** Returns the current values of all counters by name. */
     public Map<String, Long> values() {
         Map<String, Long> values = new TreeMap<>();
         telemetry.addTo(values);

@@ -84,7 +84,11 @@ public final class NodeTelemetry implements Telemetry {
         return () -> gauges.remove(name, value);
     }
 
-    /** Muster adds its metrics in the middle of its work, so they have a reserve, and are omitted beyond it. */
+    /**
+     * Validates the name of a new metric and returns whether it may be registered. Above the limit an application
+     * metric is refused with an exception. Muster's own metrics have a higher limit and are silently omitted above it,
+     * so that the operation that adds one does not fail.
+     */
     private boolean admit(String name, boolean counter) {
         Matcher parsed = NAME.matcher(name);
         if (!parsed.matches() || parsed.group(1).endsWith("_total") != counter) {
@@ -108,7 +112,10 @@ public final class NodeTelemetry implements Telemetry {
         List.of(commit, fsync, apply).forEach(histogram -> histogram.addTo(values));
     }
 
-    /** A gauge that reads a replica has no value while the node recovers or stops, which is no failure. */
+    /**
+     * Reads a gauge, or returns -1 if it reads a replica that is unavailable because the node is recovering or
+     * stopping.
+     */
     private static long read(LongSupplier gauge) {
         try {
             return gauge.getAsLong();
@@ -159,7 +166,7 @@ public final class NodeTelemetry implements Telemetry {
         return tracer().start("write/" + id, name, attributes);
     }
 
-    /** Starts a span of the write in an entry; returns null if the entry is no traced write. */
+    /** Starts a span for the write in a log entry. Returns null if the entry is not a write or is not sampled. */
     public Tracer.@Nullable Span startWrite(String name, String group, Entry entry) {
         if (entry.kind() != EntryKind.COMMAND || !tracesWrites()) {
             return null;
@@ -186,7 +193,7 @@ public final class NodeTelemetry implements Telemetry {
         LOG.log(level, "a gauge or telemetry exporter has failed; further failures are logged at DEBUG", failure);
     }
 
-    /** Wraps an exporter's span, and logs its exceptions instead of propagating them. */
+    /** Wraps the exporter's tracer, and logs its exceptions instead of propagating them. */
     private final class GuardedTracer implements Tracer {
         @Override
         public Span start(String trace, String name, Map<String, String> attributes) {
@@ -205,7 +212,7 @@ public final class NodeTelemetry implements Telemetry {
         }
     }
 
-    /** Keeps the failures of an exporter's span from its user. */
+    /** Wraps an exporter's span, and logs its exceptions instead of propagating them. */
     private final class GuardedSpan implements Tracer.Span {
         private final Tracer.Span span;
 

@@ -44,7 +44,7 @@ public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker
         }
     }
 
-    /** Asks all to end, without waiting. */
+    /** Asks all threads to stop, without waiting for them. */
     public void stop() {
         loop.stop();
         appliers.forEach(Worker::stop);

@@ -23,11 +23,11 @@ final class PlatformPool {
     private final int threadsMax;
     private final long idleNanos;
     private final Executor starter;
-    // Each source bounds its own tasks: calls in flight, open requests, one step for each repeater.
+    // The queued tasks. The queue needs no bound, because each producer limits the number of its own tasks.
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final Deque<Thread> idle = new ConcurrentLinkedDeque<>();
     private final AtomicInteger threads = new AtomicInteger();
-    // Set from the choice of a thread until that thread looks at the tasks.
+    // Whether a thread has been woken or started and has not polled the queue yet.
     private final AtomicBoolean waking = new AtomicBoolean();
 
     private record Task(String name, Runnable work) {}
@@ -92,7 +92,7 @@ final class PlatformPool {
         }
     }
 
-    /** Returns false if no task has needed this thread in time. */
+    /** Parks an idle thread until it is woken for a task. Returns false if the idle timeout expires first. */
     private boolean awaitWake(Thread self) {
         idle.addFirst(self);
         wakeOne();

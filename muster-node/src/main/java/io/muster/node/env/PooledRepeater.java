@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /** A {@link Repeater} that holds no thread between its steps. */
 final class PooledRepeater implements Repeater {
     private final Executor pool;
-    // 0 while the repeater waits. Otherwise a step is queued or running, or the repeater has not started or has ended.
+    // The scheduling state: 0 while waiting for the timer, 1 while a step runs, and 2 after a wake-up. It is also
+    // nonzero before the start and after the end, so that a wake-up then schedules nothing.
     private final AtomicInteger demand = new AtomicInteger(1);
     private volatile Supplier<Optional<Duration>> step = Optional::empty;
     private volatile Runnable cancelTimer = () -> {};
@@ -45,7 +46,7 @@ final class PooledRepeater implements Repeater {
                 return;
             }
         }
-        // Through the queue, so that a busy repeater does not keep its thread from the others.
+        // Requeues instead of looping, so that a busy repeater does not monopolize a pool thread.
         pool.execute(this::runStep);
     }
 }

@@ -8,13 +8,13 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs short tasks on {@link TaskThreads}, and keeps those that get no thread for a later attempt.
+ * Runs short tasks on {@link TaskThreads}, and queues a task for a retry if its thread cannot be started.
  *
  * <p>A virtual thread needs a carrier, and the JVM ends idle carriers. Starting one therefore fails while the process
  * is at its thread limit. Thread-safe.
  */
 public final class ShortTasks {
-    /** The instance for all nodes, because the thread limit applies to the process. */
+    /** The instance that all nodes share, because the thread limit applies to the process. */
     public static final ShortTasks PROCESS =
             new ShortTasks(TaskThreads.builder().factory());
 
@@ -30,7 +30,10 @@ public final class ShortTasks {
         Thread unused = threads.newThread(() -> {});
     }
 
-    /** A start that fails may have scheduled the thread already, so a task guards against a second run. */
+    /**
+     * A task that runs at most once. The guard is needed because a thread may be scheduled even though its start has
+     * thrown.
+     */
     private record Task(String name, Runnable work, AtomicBoolean begun) implements Runnable {
         @Override
         public void run() {
@@ -40,7 +43,10 @@ public final class ShortTasks {
         }
     }
 
-    /** Starts a task, or keeps it for {@link #retry}. If too many are kept, the caller runs it. */
+    /**
+     * Starts a task on a new thread, or queues it for {@link #retry} if that fails. If the queue is full, the caller
+     * runs the task.
+     */
     public void run(String name, Runnable work) {
         Task task = new Task(name, work, new AtomicBoolean());
         try {
@@ -55,7 +61,7 @@ public final class ShortTasks {
         }
     }
 
-    /** Starts the tasks that have had no thread, as far as there are threads now. */
+    /** Starts the queued tasks, until a thread fails to start again. */
     public void retry() {
         for (Task task = waiting.peek(); task != null; task = waiting.peek()) {
             try {

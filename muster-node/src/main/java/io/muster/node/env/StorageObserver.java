@@ -1,6 +1,6 @@
 package io.muster.node.env;
 
-/** Hears of snapshots and disk space on the node's threads. It must not block. */
+/** Receives notifications about snapshots and disk space. It is called on the node's threads and must not block. */
 public interface StorageObserver {
     StorageObserver NONE = new StorageObserver() {};
 

@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
  * own pool, so that work that waits cannot delay work that is urgent.
  */
 public enum SystemThreads {
-    /** Completions, notices and request handlers, which do not block. */
+    /** The pool for future completions, subscribers and request handlers, which do not block. */
     CALLBACKS("muster-callback", 8),
-    /** File operations of a node. */
+    /** The pool for file operations. */
     FILES("muster-files", 8),
-    /** Tasks of the services, which may wait for calls. */
+    /** The pool for tasks of the built-in services, which may block. */
     TASKS("muster-task", 32),
-    /** Steps of repeaters, which may wait for calls. */
+    /** The pool for the steps of periodic tasks, which may block. */
     STEPS("muster-step", 64);
 
-    /** Longer than the idle period of a driver, and short enough that no thread outlasts an application for long. */
+    /**
+     * How long an idle pool thread lives. It exceeds the polling period of the services, and is short enough that
+     * threads end soon after the application.
+     */
     private static final long IDLE_NANOS = 1_500_000_000L;
 
     private static final ThreadLocal<@Nullable Boolean> OWN_WORK = new ThreadLocal<>();
@@ -40,12 +43,15 @@ public enum SystemThreads {
         pool.run(name, task);
     }
 
-    /** Returns whether the callbacks of a call that this thread makes now belong on {@link #CALLBACKS}. */
+    /**
+     * Returns whether the current thread does Muster's internal work, so that the callbacks of its calls run on {@link
+     * #CALLBACKS}.
+     */
     public static boolean callerIsSystem(NodeEnvironment environment) {
         return OWN_WORK.get() != null && environment.hasSystemThreads();
     }
 
-    /** Makes calls for which {@link #callerIsSystem} holds. */
+    /** Runs code as Muster's internal work, so that the callbacks of its calls run on {@link #CALLBACKS}. */
     public static <T> T asSystem(Supplier<T> calls) {
         Boolean outer = OWN_WORK.get();
         OWN_WORK.set(true);
@@ -56,7 +62,10 @@ public enum SystemThreads {
         }
     }
 
-    /** Completes a future of Muster's own work, or one of the application. */
+    /**
+     * Runs the completion of a future: on {@link #CALLBACKS} for an internal call, and otherwise on a thread for
+     * application code.
+     */
     public static void answer(NodeEnvironment environment, boolean system, Runnable completion) {
         if (system) {
             CALLBACKS.run(AnswerRunner.THREAD, completion);
@@ -86,7 +95,10 @@ public enum SystemThreads {
         }
     }
 
-    /** Only steps use the timer, so no virtual thread queues for its lock. */
+    /**
+     * Creates the shared timer. Only the platform threads of {@link #STEPS} use it, so a starved virtual thread cannot
+     * block its lock.
+     */
     private static ScheduledThreadPoolExecutor timer() {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> newThread("muster-timer", task));
         timer.setRemoveOnCancelPolicy(true);
@@ -95,7 +107,7 @@ public enum SystemThreads {
         return timer;
     }
 
-    /** Runs a signal after a delay, and returns the action that cancels it. The signal may come early or twice. */
+    /** Runs a callback after a delay, and returns the action that cancels it. The callback may run early or twice. */
     static Runnable schedule(Runnable signal, Duration delay) {
         long nanos = TimeUnit.NANOSECONDS.convert(delay);
         try {

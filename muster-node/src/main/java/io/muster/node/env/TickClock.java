@@ -12,7 +12,7 @@ import java.time.Duration;
 public final class TickClock {
     /** The time that is set aside for each election when all groups of a node elect at once. */
     private static final long ELECTION_NANOS = 800_000;
-    /** So many elections at once finish before their timeouts. */
+    /** The number of simultaneous elections that a node can finish before they time out. */
     private static final int ELECTIONS_AT_ONCE = 2_000;
 
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
@@ -35,7 +35,7 @@ public final class TickClock {
         this.electionTicks = ticks(timing.electionTimeout().toNanos());
     }
 
-    /** Number of the tick at a time, from 1. */
+    /** Returns the number of the tick that contains a monotonic time. Ticks start at 1. */
     public long tickAt(long nanos) {
         return Math.max(0, nanos - startNanos) / tickNanos + 1;
     }
@@ -45,17 +45,17 @@ public final class TickClock {
         return before != 0 && next - before >= electionTicks;
     }
 
-    /** How long until the next tick begins. */
+    /** Returns the nanoseconds until the next tick begins. */
     public long untilNext(long nanos) {
         return tickNanos - Math.max(0, nanos - startNanos) % tickNanos;
     }
 
-    /** When a tick begins. */
+    /** Returns the monotonic time at which a tick begins. */
     public long startOf(long tick) {
         return startNanos + (tick - 1) * tickNanos;
     }
 
-    /** How long ago a tick began, in nanoseconds. */
+    /** Returns the nanoseconds since a tick began. */
     public long age(long tick, long nanos) {
         return Math.max(0, nanos - startNanos - (tick - 1) * tickNanos);
     }
@@ -83,7 +83,10 @@ public final class TickClock {
         return Math.toIntExact(Math.max(1, (nanos + tickNanos - 1) / tickNanos));
     }
 
-    /** Returns the ticks that the elections of so many groups need, so that they do not queue up and time out. */
+    /**
+     * Returns the number of ticks over which to spread the elections of the given number of groups, so that they do not
+     * queue up and time out.
+     */
     public int spreadTicks(int groups) {
         return (int) (spreadNanos(groups) / tickNanos);
     }

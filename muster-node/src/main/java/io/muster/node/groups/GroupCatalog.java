@@ -63,9 +63,9 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         DONE,
         /** There is a group of that name and of another kind. */
         OTHER_KIND,
-        /** The group that had the name before has not ended yet. */
+        /** A deleted group of that name is still stopping. */
         ENDING,
-        /** A group has ended since the command was submitted. The caller must read the catalog again. */
+        /** A group was deleted since the command was submitted. The caller must read the catalog again and retry. */
         CHANGED,
         /** There are too many groups. */
         TOO_MANY
@@ -127,12 +127,12 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         return Collections.unmodifiableSortedMap(groups);
     }
 
-    /** How many groups have ended for good. */
+    /** Returns the number of completed deletions. */
     public long ended() {
         return ended.get();
     }
 
-    /** A number that changes with every change. */
+    /** Returns a counter that increases whenever the catalog changes. */
     public long version() {
         return version.get();
     }
@@ -228,7 +228,10 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         out.entries("groups", String.class, Listed.class, groups);
     }
 
-    /** Replaces the map as a whole, so that concurrent readers never see it partly loaded. */
+    /**
+     * Loads the catalog from a snapshot. The map is replaced as a whole, so that concurrent readers never see it partly
+     * loaded.
+     */
     @Override
     public void load(SnapshotIn in) {
         long count = in.value("made", Long.class);

@@ -61,7 +61,7 @@ public record GroupFactory(
     /** Creates a group. The caller must add it to the event loop. */
     public LocalGroup make(
             String name, int id, CommandHandler handler, Restored restored, GroupLifetime lifetime, Watches waiting) {
-        // a witness, too, must know which groups there are
+        // A witness keeps the catalog's state, because it must know which groups exist.
         boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state =
@@ -116,7 +116,7 @@ public record GroupFactory(
         return new LocalGroup(driver, state, handle, waiting);
     }
 
-    /** The snapshot reaches the applier before anything that the replica hands over. */
+    /** Queues the loading of the stored snapshot, if there is one, so that it reaches the applier before any entry. */
     private void restore(int id, GroupStateMachine state, @Nullable SnapshotMark snapshot) {
         if (snapshot != null) {
             loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));

@@ -64,13 +64,13 @@ public final class GroupReconciler {
         private final int id;
         private final String kind;
         private final GroupLifetime lifetime;
-        /** Null while it is being opened, and if it does not run here. */
+        /** The running group; null while it is being opened, or if it cannot run on this node. */
         private @Nullable LocalGroup localGroup;
 
         private boolean opened;
         private boolean ending;
         private boolean forgotten;
-        /** The newest configuration that was seen here, and its entry. */
+        /** The id of the newest configuration entry that this node has seen in the group. */
         private EntryId configured;
 
         private Payload members;
@@ -133,7 +133,7 @@ public final class GroupReconciler {
         this.patience = factory.config().timing().electionTimeout().toNanos();
     }
 
-    /** Called once a tick. */
+    /** Starts and stops groups to match the catalog. Called on every tick. */
     public void tick(long now) {
         if (!isCaughtUp()) {
             return;

@@ -46,7 +46,10 @@ public final class GroupTable {
         return staticGroups;
     }
 
-    /** Returns the static groups that every member has: all but the placed shards. */
+    /**
+     * Returns the static groups that have a replica on every member. This excludes shards that are placed on selected
+     * nodes.
+     */
     public List<LocalGroup> commonGroups() {
         return staticGroups.values().stream()
                 .filter(group -> !group.driver().placement().placed())
@@ -68,7 +71,7 @@ public final class GroupTable {
                 .toList();
     }
 
-    /** Whether it is known that a group cannot run here. */
+    /** Returns whether a group is known to be unable to run on this node. */
     public boolean lacks(String name, int id) {
         Absence absence = absences.get(name);
         return absence != null && absence.id == id;
@@ -102,7 +105,7 @@ public final class GroupTable {
         throw new GroupException(GroupException.Reason.GONE, name, "this node knows no such group", null);
     }
 
-    /** Marks the catalog as current. Only the event loop calls this method and the following ones. */
+    /** Records that the local catalog has caught up with its leader. Only the event loop calls this. */
     void known() {
         known = true;
     }

@@ -29,12 +29,16 @@ final class ReplicaDrop {
     private long startAt;
     private boolean running;
     private boolean drained;
-    // Written by the log thread, and read after the marker has returned.
+    // The group's stored state after its log was emptied, or null until then. The log thread writes it, and the event
+    // loop reads it once {@code returned} is set.
     private volatile @Nullable Restored emptied;
     private volatile long floor;
     private volatile boolean returned;
 
-    /** Freezes the replica. {@code without} is a committed entry at which this node is no member. */
+    /**
+     * Starts the removal by freezing the replica. {@code without} is a committed entry as of which this node is not a
+     * member.
+     */
     ReplicaDrop(LocalGroup group, EntryId without, NodeLoop loop, NodeStorage storage, ReplicaFloors floors, long now) {
         this.group = group;
         this.without = without;
@@ -46,7 +50,7 @@ final class ReplicaDrop {
         group.driver().freeze();
     }
 
-    /** Advances once a tick, and returns whether the empty replica runs. */
+    /** Advances the removal, and returns whether an empty replica has replaced the old one. Called on every tick. */
     boolean tick(long now) {
         int id = group.driver().id();
         if (!running && now - startAt >= 0) {

@@ -61,7 +61,10 @@ public final class ShardDirectory {
     private long checkAt;
     private long sendAt;
 
-    /** Gives each group its floor. Returns a directory that receives reports, or null if no group is placed. */
+    /**
+     * Loads each group's voting restriction from the {@link ReplicaFloors} and creates the directory. Returns null if
+     * every group is replicated on all nodes.
+     */
     public static @Nullable ShardDirectory open(
             GroupFactory node, GroupTable table, Requests requests, NodeStorage storage) {
         ReplicaFloors floors = ReplicaFloors.read(storage.files());
@@ -92,12 +95,15 @@ public final class ShardDirectory {
                 .count());
     }
 
-    /** Returns whether a member has placement switched on, or empty if it has not answered; on any thread. */
+    /** Returns whether a member has placement switched on, or empty if it has not answered. Thread-safe. */
     public Optional<Boolean> isEnabledOn(String member) {
         return member.equals(node.config().node().id()) ? Optional.of(true) : Optional.ofNullable(enabled.get(member));
     }
 
-    /** Called once a tick. */
+    /**
+     * Processes received leader reports, advances replica removals, and sends this node's reports when due. Called on
+     * every tick.
+     */
     public void tick(long now) {
         if (!received.isEmpty()) {
             for (int id : List.copyOf(received.keySet())) {
@@ -210,7 +216,10 @@ public final class ShardDirectory {
         return out.toByteArray();
     }
 
-    /** Runs outside the loop. A malformed body fails the request. */
+    /**
+     * Decodes a peer's leader reports and queues them for the next tick. Runs outside the event loop. A malformed body
+     * fails the request.
+     */
     private CompletableFuture<byte[]> receive(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);
         while (in.hasRemaining()) {

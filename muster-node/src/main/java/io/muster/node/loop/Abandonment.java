@@ -5,11 +5,14 @@ import io.muster.node.peer.NodePorts;
 import io.muster.node.write.WriteRouter;
 import io.muster.raft.Membership;
 
-/** Ends the waits of a node that is about to stop for a group whose quorum it cannot reach. */
+/** Fails a group's pending calls early if the node is about to stop and cannot reach the group's quorum. */
 public final class Abandonment {
     private Abandonment() {}
 
-    /** Returns whether the node has given up the group; on any thread. */
+    /**
+     * Returns whether the node is about to stop and can reach neither another leader nor a quorum of the group.
+     * Thread-safe.
+     */
     public static boolean applies(NodePorts node, PublishedStatus seen) {
         if (!node.stopAnnounced()) {
             return false;
@@ -21,7 +24,10 @@ public final class Abandonment {
                 && members.electorate().blockedBy(voter -> !node.alive(voter));
     }
 
-    /** Fails the group's writes and reads if the node has given it up; on the loop. */
+    /**
+     * Fails the group's pending writes and reads if the node is about to stop and cannot reach a quorum. Runs on the
+     * event loop.
+     */
     static void endCalls(NodePorts node, PublishedStatus seen, WriteRouter writes, PendingReads reads, long now) {
         if (applies(node, seen)) {
             writes.expireAll(now);

@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class ApplyHandoff {
-    /** With more unapplied bytes than this, later entries may wait for the applier's report. */
+    /**
+     * The number of unapplied bytes above which the applier must report its progress at once, because the replica may
+     * hold back further entries until then.
+     */
     private static final long APPLYING_MIN = 1 << 16;
 
     private final GroupContext group;
     private final GroupOutlets outlets;
     private long wokenAt = Long.MIN_VALUE;
-    // The applier that has entries and has not been woken for them.
+    // The applier's mailbox if entries were queued without waking the applier; otherwise null.
     private @Nullable Mailbox<ApplyTask> sleeping;
 
     ApplyHandoff(GroupContext group, GroupOutlets outlets) {
@@ -35,7 +38,9 @@ final class ApplyHandoff {
         sleeping.leave(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
     }
 
-    /** Ends a loop iteration, and tells the applier whether the loop needs its report at once. */
+    /**
+     * Wakes the applier if needed at the end of a loop iteration, and tells it whether to report its progress at once.
+     */
     void finish(boolean leads, boolean readsWait, long unappliedBytes) {
         boolean awaited = readsWait || unappliedBytes > APPLYING_MIN;
         group.state().awaited(awaited);

@@ -8,7 +8,10 @@ import java.util.Deque;
 /** Measures how long the applied state has been behind the leader's commit index. */
 @ConfinedTo("loop")
 public final class ApplyLag {
-    /** Commits within 1/GRAIN of the lag share the earliest timestamp, which bounds the queue to a few hundred. */
+    /**
+     * The resolution of the lag. Commits that are less than 1/GRAIN of the current lag apart share one queue element,
+     * which bounds the queue to a few hundred.
+     */
     private static final int GRAIN = 16;
 
     private static final long IN_TOUCH = Long.MIN_VALUE;
@@ -16,7 +19,7 @@ public final class ApplyLag {
     // Unapplied commits, oldest first. They remain valid when the leader changes.
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
-    // The tick until which this node had no contact, and the commit index when contact resumed.
+    // The last tick at which this node counts as out of contact with the leader, or {@link #IN_TOUCH}.
     private long awayUntil = IN_TOUCH;
     private long owed;
 

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** Measures the time from a leader's append to its commit, for the histogram and for traced writes. */
 @ConfinedTo("loop")
 final class CommitTimer {
-    /** One append, or one traced entry of it. The limit on a leader's uncommitted entries bounds their number. */
+    /**
+     * An uncommitted append, or an uncommitted traced entry, with its start time. The limit on uncommitted entries
+     * bounds the number of these records.
+     */
     private record Pending(long index, long since, Tracer.@Nullable Span span) {}
 
     private final GroupContext group;

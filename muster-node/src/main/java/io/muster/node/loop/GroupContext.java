@@ -34,7 +34,7 @@ public record GroupContext(
         long seed,
         GroupLifetime lifetime,
         int spreadTicks) {
-    /** Returns the check whether all members can apply a command. */
+    /** Creates the check that all members' releases can apply a command. */
     CommandCompatibility compatibility(Supplier<Membership> members) {
         return new CommandCompatibility(
                 node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));

@@ -70,7 +70,7 @@ public final class GroupDriver {
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
-    // These four fields are replaced when an empty replica replaces a dropped one.
+    // The Raft replica. It and the next three fields are recreated when this node drops its copy of a shard.
     private Replica replica;
     private Effects effects;
     private ReplicaSteps steps;
@@ -151,7 +151,7 @@ public final class GroupDriver {
         publish();
     }
 
-    /** Takes the report of the leader of a placed shard, and returns false if a newer one is known. */
+    /** Records a shard leader's report of the shard's members. Returns false if a newer report is already known. */
     public boolean onReport(LeaderReport report) {
         begin();
         changed = true;
@@ -193,7 +193,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Passes a capture to the applier, or fails it if this node holds no replica. */
+    /** Passes a snapshot request to the applier, or fails it if this node holds no replica. */
     public void capture(Capture capture) {
         if (groupContext.lifetime().over() || !placement.holds()) {
             capture.miss();
@@ -202,7 +202,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Appends no write before a time of the monotonic clock. */
+    /** Holds back new writes until the given monotonic time. */
     public void pauseWritesUntil(long nanos) {
         begin();
         proposals.pauseUntil(nanos);
@@ -212,7 +212,10 @@ public final class GroupDriver {
         return publisher.published();
     }
 
-    /** Returns whether a new write need not wake the loop; on any thread. */
+    /**
+     * Returns whether writes are being held for a later batch, so that a new write need not wake the event loop.
+     * Thread-safe.
+     */
     public boolean collectsWrites() {
         return proposals.collects();
     }
@@ -265,7 +268,7 @@ public final class GroupDriver {
         step(input);
     }
 
-    /** Reports that the event loop was paused since a tick, so the next messages may be equally old. */
+    /** Tells the replica that the event loop was paused since the given tick, so the next messages may be stale. */
     void stoodStill(long since) {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(groupContext.node().self())) {
@@ -325,7 +328,7 @@ public final class GroupDriver {
         }
     }
 
-    /** A call from another node, or the answer to one of ours. */
+    /** Handles a call or a reply from another node. */
     void received(long peer, Call call) {
         begin();
         switch (call) {
@@ -463,7 +466,7 @@ public final class GroupDriver {
         publisher.onQuorum(has, steps.given());
     }
 
-    /** Ends all calls and reads of this node. */
+    /** Fails all pending writes and reads, and reports the loss of leadership if this node leads. */
     public void close(Function<@Nullable CommandId, MusterException> why) {
         leadership.release();
         calls.close(why);

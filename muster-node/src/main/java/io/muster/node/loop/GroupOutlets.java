@@ -25,19 +25,19 @@ interface GroupOutlets {
     /** Returns the mailbox for received snapshot chunks. */
     Mailbox<SnapshotTask.Arrived> pieces();
 
-    /** Puts a message on the control lane. */
+    /** Sends a Raft message to a peer. */
     void send(Message message);
 
     /** Halts the node. */
     void halt(String reason);
 
-    /** When a tick begins, in nanoseconds. */
+    /** Returns the monotonic time in nanoseconds at which a tick begins. */
     long timeOf(long tick);
 
     /** Returns the time of this loop iteration, in nanoseconds. */
     long now();
 
-    /** Number of the present tick. */
+    /** Returns the number of the current tick. */
     long tick();
 
     /** Schedules {@link GroupDriver#finish} for the end of this loop iteration. */

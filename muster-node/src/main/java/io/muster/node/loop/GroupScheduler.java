@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class GroupScheduler {
-    /** Every group is ticked at least once within this many ticks. */
+    /** The maximum number of ticks for which an idle group goes without a tick. */
     private static final int ROUND = 300;
 
-    // Sorted by id. Unlike a map lookup, a binary search does not box the id.
+    // All groups, sorted by id for binary search. Unlike a map lookup, the search does not box the id.
     private GroupDriver[] groups = new GroupDriver[0];
     // The next tick that each group needs. A separate array, because every tick scans it.
     private long[] due = new long[0];
@@ -32,7 +32,9 @@ final class GroupScheduler {
         added.add(group);
     }
 
-    /** Sorts in the groups that were added, all at once: a node may start with thousands. */
+    /**
+     * Merges the added groups into the sorted array. It does so in one pass, because a node may start with thousands.
+     */
     private void mergeAdded() {
         if (!added.isEmpty()) {
             added.addAll(Arrays.asList(groups));

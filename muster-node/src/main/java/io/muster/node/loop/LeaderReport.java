@@ -5,11 +5,11 @@ import io.muster.raft.Membership;
 import io.muster.raft.Status;
 
 /**
- * What the leader of a placed shard tells all nodes of the cluster.
+ * The leader and members of a shard, which its leader sends to all nodes, including those without a replica.
  *
- * @param leader its node key, or 0 in {@link #NONE}
- * @param commit its last committed entry, which is of its own term
- * @param members its newest configuration
+ * @param leader the leader's node key, or 0 in {@link #NONE}
+ * @param commit the last committed entry, which belongs to the leader's term
+ * @param members the shard's newest configuration
  * @param settled whether that configuration is committed and not joint
  */
 public record LeaderReport(long leader, EntryId commit, Membership members, boolean settled) {
@@ -29,7 +29,7 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
                                 .allMatch(peer -> leading.membership().member(peer.peer()) != null));
     }
 
-    /** Returns whether a node is certainly no member as of {@link #commit}. */
+    /** Returns whether this report proves that a node is not a member as of {@link #commit}. */
     public boolean excludes(long node) {
         return settled && members.member(node) == null;
     }

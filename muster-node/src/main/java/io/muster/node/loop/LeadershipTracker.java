@@ -18,10 +18,10 @@ final class LeadershipTracker {
 
     private long leader;
     private long term;
-    // The term that this node leads and the first index that it appended in that term; 0 if there is none.
+    // The term in which this node is the leader, or 0 if it is not the leader.
     private long ledTerm;
     private long ledFrom;
-    // Whether that first entry is committed.
+    // Whether this node is the leader and has committed the first entry of its term.
     private boolean acquired;
 
     LeadershipTracker(GroupContext group, LeaderPlacement placement) {
@@ -31,7 +31,7 @@ final class LeadershipTracker {
         this.self = group.node().config().node().id();
     }
 
-    /** Key of the current leader, 0 if it is unknown. */
+    /** Returns the key of the current leader, or 0 if it is unknown. */
     long leader() {
         return leader;
     }
@@ -44,7 +44,7 @@ final class LeadershipTracker {
         return ledTerm != 0;
     }
 
-    /** The term that this node leads with a committed entry, 0 if there is none. */
+    /** Returns the current term if this node is the leader and has committed an entry in it; otherwise 0. */
     long acquiredTerm() {
         return acquired ? ledTerm : 0;
     }
@@ -56,7 +56,7 @@ final class LeadershipTracker {
         }
     }
 
-    /** Whether the announcement ends a leadership of this node. */
+    /** Returns whether an announced change of role or term ends this node's leadership. */
     boolean endsLeadership(Effect.Announce next) {
         return ledTerm != 0 && (next.role() != Role.LEADER || next.term() != ledTerm);
     }
@@ -99,7 +99,7 @@ final class LeadershipTracker {
         }
     }
 
-    /** Reports the loss of an acquired leadership. */
+    /** Publishes {@code LeadershipLost} if {@code LeadershipAcquired} was published for this term. */
     void release() {
         commits.leadershipEnded();
         if (acquired) {

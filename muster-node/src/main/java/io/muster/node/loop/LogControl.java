@@ -26,7 +26,7 @@ public final class LogControl {
         outlets.log().offer(new LogTask.Query(query));
     }
 
-    /** Releases all entries that a snapshot includes. Does nothing unless it is the replica's current snapshot. */
+    /** Discards the log entries that a snapshot covers. Does nothing unless it is the replica's current snapshot. */
     public void compact(SnapshotMark mark) {
         long index = mark.last().index();
         if (!lifetime.over()

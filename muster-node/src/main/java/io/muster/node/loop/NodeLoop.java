@@ -77,10 +77,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** Called when a probe has identified the node at an address. */
         void identified(PeerAddress address, Hello who);
 
-        /** A peer asks for the time of day, or reports its own. */
+        /** Called when a peer asks for this node's wall-clock time or reports its own. */
         default void clockReceived(long peer, DirectCall.Clock call) {}
 
-        /** A replica found a broken invariant. */
+        /** Halts the node, for example because a replica has found a broken invariant. */
         void halt(String reason);
 
         /** Returns the exception for a call that the closing loop refuses before it has any effect. */
@@ -94,7 +94,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, wakeSignal);
     private final Mailbox<Request> requests;
     private final GroupScheduler groups = new GroupScheduler();
-    // Cached to avoid an allocation in each iteration.
+    // The event handler, cached to avoid an allocation in each iteration.
     private final Consumer<LoopEvent> onEvent = this::handle;
     private final Consumer<Request> onRequest = this::handle;
     private List<Arrival> arrived = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         wakeSignal.wakeBy(transport::wakeup);
     }
 
-    /** Connects the threads that work for the loop; before it starts. */
+    /** Sets the mailboxes of the log, applier and snapshot threads. Must be called before the loop starts. */
     public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker worker) {
         snapshotWorker = worker.tasks();
         pieces = worker.pieces();
@@ -129,12 +129,12 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         appliers = applying;
     }
 
-    /** Connects the router of requests between nodes; before the loop starts. */
+    /** Sets the router for requests between nodes. Must be called before the loop starts. */
     public void route(RequestRouter requestRouter) {
         router = requestRouter;
     }
 
-    /** Adds a group; before the loop starts, or on it. */
+    /** Adds a group. Must be called before the loop starts or on its thread. */
     public void add(GroupDriver group) {
         groups.add(group);
     }
@@ -241,7 +241,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             }
             case Arrival.Up(long peer) -> groups.forEach(group -> group.hear(new Input.PeerReachable(peer)));
             case Arrival.Down(long peer, DisconnectReason reason) -> {
-                // a connection that a newer one replaces proves that the peer lives
+                // A replaced connection proves that the peer is alive.
                 if (reason != DisconnectReason.REPLACED) {
                     groups.forEach(group -> group.hear(new Input.PeerUnreachable(peer)));
                 }
@@ -291,7 +291,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         wakeSignal.awake();
     }
 
-    /** Ends every call, then the connections: the peers see that at once. */
+    /** Fails all pending calls and closes the connections, so that peers notice the stop at once. */
     @Override
     public void close() {
         events.close(event -> {});

@@ -69,7 +69,7 @@ final class PendingReads {
         private final boolean byLease;
         private List<ReadCall> fresh = new ArrayList<>();
         private List<ReadCall> asking = new ArrayList<>();
-        // The range of request ids in the current round, if there is one.
+        // The id of the first ReadIndex request of the current round. Its retries use the ids up to {@code lastId}.
         private long firstId;
         private long lastId;
         private long askedAt;
@@ -200,7 +200,7 @@ final class PendingReads {
         }
     }
 
-    /** Whether reads run as soon as more is applied. */
+    /** Returns whether any read is waiting for entries to be applied. */
     boolean awaitsState() {
         return !confirmed.isEmpty();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The status of a group as the event loop publishes it to other threads.
  *
  * @param status the replica's own view
- * @param leadingTerm term that this node leads, with an entry of it committed; 0 if it does not
+ * @param leadingTerm the current term if this node is the leader and has committed an entry in it; otherwise 0
  * @param recovered whether everything is applied that was known to be committed before the last stop
  * @param lag how far the state is behind the leader's commits
  * @param proposals entries that this node proposed as leader and that are not applied yet

@@ -51,7 +51,7 @@ public final class ReadLeases {
         }
     }
 
-    /** The lease of this node, which may be over; null if it has none. */
+    /** Returns this node's lease, which may have expired, or null if it has none. */
     public @Nullable Lease lease() {
         return lease;
     }
@@ -64,12 +64,18 @@ public final class ReadLeases {
         return known;
     }
 
-    /** Everything that was committed at this time is in the state; means something only if {@link #known}. */
+    /**
+     * Returns the latest time at which all entries committed by then are known to be applied here. Valid only if {@link
+     * #known} is true.
+     */
     public long caughtUpAt() {
         return caughtUpAt;
     }
 
-    /** Returns whether a quorum round is open. A further read waits for its end, so it need not wake the loop. */
+    /**
+     * Returns whether a ReadIndex request is in flight. A new read must wait for it to finish, and so need not wake the
+     * event loop.
+     */
     public boolean isRoundOpen() {
         return roundOpen;
     }

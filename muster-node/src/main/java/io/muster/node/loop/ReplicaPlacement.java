@@ -35,7 +35,7 @@ public final class ReplicaPlacement {
     private Effect.Announce announced = new Effect.Announce(Role.FOLLOWER, 0, 0);
     private long routed;
 
-    // The last answer of mayVote, which every step asks for, and the configuration that it was for.
+    // The configuration entry for which the result of {@link #mayVote} is cached. Every step needs that result.
     private @Nullable EntryId checked;
     private boolean trusted;
 
@@ -46,41 +46,44 @@ public final class ReplicaPlacement {
         this.coordinator = coordinator;
     }
 
-    /** Lets the group live on some nodes only. Called before the loop starts. */
+    /** Marks the group as replicated on selected nodes only. Called before the loop starts. */
     public void enable() {
         placed = true;
         coordinator.keepMembers();
     }
 
-    /** Returns whether the group may live on some nodes only; on any thread. */
+    /** Returns whether the group is replicated on selected nodes only. Thread-safe. */
     public boolean placed() {
         return placed;
     }
 
-    /** Sets the index after which a configuration may give this node a vote; negative if any may. */
+    /**
+     * Sets the log index up to which configuration entries give this node no vote, because it has since dropped or lost
+     * its log. A negative index removes the restriction.
+     */
     public void floor(long index) {
         floor = index;
         checked = null;
     }
 
-    /** Returns whether this node serves the group from its own replica; on any thread. */
+    /** Returns whether this node serves the group from its own replica. Thread-safe. */
     public boolean holds() {
         return holds;
     }
 
-    /** Returns the newest report; on any thread. */
+    /** Returns the newest report from the shard's leader. Thread-safe. */
     public LeaderReport report() {
         return report;
     }
 
-    /** Returns the refusal of a call that needs a replica here. */
+    /** Returns the exception for a call that needs a local replica when there is none. */
     public GroupException notHere() {
         return GroupStateMachine.notHere(group.name());
     }
 
     /**
-     * Returns whether the replica holds everything that this node has ever acknowledged and that still counts. A log
-     * that was dropped or lost does so from the configuration that admits this very data directory again.
+     * Returns whether this replica may vote. After its log was dropped or lost, it may vote only once a later
+     * configuration admits this data directory again, because it no longer has the entries that it acknowledged.
      */
     boolean mayVote(Replica replica) {
         if (floor >= 0 && !replica.configuration().equals(checked)) {
@@ -96,7 +99,10 @@ public final class ReplicaPlacement {
         return floor < 0 || trusted;
     }
 
-    /** Follows a change of the replica. Returns null if this node serves the group itself, otherwise the report. */
+    /**
+     * Decides from the replica's new status whether this node serves the group locally. Returns null if it does, and
+     * otherwise the leader's newest report.
+     */
     @Nullable
     LeaderReport update(Status status, Replica replica, boolean dropping, long now) {
         if (!placed) {
@@ -125,7 +131,10 @@ public final class ReplicaPlacement {
         route(now);
     }
 
-    /** Returns false if the report is older than the last one. */
+    /**
+     * Records a leader's report and reroutes calls if the leader has changed. Returns false if the report is older than
+     * the last one.
+     */
     boolean onReport(LeaderReport next, long now) {
         if (!next.commit().atLeastAsUpToDateAs(report.commit())) {
             return false;

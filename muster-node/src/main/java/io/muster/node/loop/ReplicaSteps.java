@@ -23,7 +23,7 @@ final class ReplicaSteps {
     private final @Nullable StepObserver observer;
     // The cached status, which each step clears.
     private @Nullable Status status;
-    // the newest tick that the replica was given
+    // The latest tick that was passed to the replica.
     private long given;
     private boolean begun;
     private boolean frozen;
@@ -79,7 +79,7 @@ final class ReplicaSteps {
         if (frozen) {
             return;
         }
-        // the first step is a tick, which makes log and snapshot agree
+        // The first step must be a tick, which reconciles the log with the snapshot.
         Input identityChange = begun ? fence.takeDisowned() : null;
         begun = true;
         if (identityChange != null) {
@@ -102,12 +102,12 @@ final class ReplicaSteps {
         observer.stepped(group, input, effects.since(before), after);
     }
 
-    /** The newest tick that the replica knows of. */
+    /** Returns the latest tick that was passed to the replica. */
     long given() {
         return given;
     }
 
-    /** The replica after its latest step. */
+    /** Returns the replica's status after its latest step. */
     Status status() {
         Status known = status;
         if (known == null) {

@@ -41,8 +41,9 @@ final class StateTraffic {
     }
 
     /**
-     * Serves a snapshot, or answers that there is none. A leader declines a search to save its bandwidth, and is asked
-     * by name if no follower has one. Where replicas differ, only the leader's state may spread.
+     * Answers a peer's request for a snapshot. A leader declines a request for any recent snapshot, to save its
+     * bandwidth; the peer asks for the leader's specific snapshot if no follower has one. A follower declines too while
+     * replicas differ, so that only the leader's state is copied.
      */
     void onSnapshotRequest(long peer, Call.SnapshotAsk ask, boolean leads, boolean frozen) {
         boolean declines = leads || group.state().divergence() != null;
@@ -54,7 +55,7 @@ final class StateTraffic {
         }
     }
 
-    /** Starts a transfer. A witness has no state, so it stores only the snapshot's header. */
+    /** Starts to download a snapshot. A witness has no state, so it stores only the snapshot's header. */
     void fetch(Effect.FetchSnapshot fetch) {
         outlets.snapshotWorker()
                 .offer(

@@ -29,7 +29,7 @@ final class StatusPublisher {
         this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1, null);
     }
 
-    /** The latest status; on any thread. */
+    /** Returns the latest published status. Thread-safe. */
     PublishedStatus published() {
         return published;
     }

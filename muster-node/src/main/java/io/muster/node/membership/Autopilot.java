@@ -28,16 +28,17 @@ final class Autopilot {
 
     private final NodePorts node;
     private final DeadMemberCleanup dead;
-    // The inputs of the last check, which is skipped while they are unchanged.
+    // The configuration at the last check. The check is skipped while it and {@code peerVersion} are unchanged.
     private Membership known = Membership.NONE;
     private long peerVersion;
     // Whether the check must be repeated even with unchanged inputs.
     private boolean pending;
     private boolean keepsMembers;
-    // When to record the known directory ids without waiting for the remaining members.
+    // The time at which the leader writes the known data directory ids to the configuration, even if some members have
+    // not reported theirs.
     private long nameAt;
     private boolean naming;
-    // The configuration last checked for readmissions, and when it was first seen.
+    // The configuration that was last checked for members to readmit.
     private Membership compared = Membership.NONE;
     private long comparedSince;
 
@@ -109,7 +110,10 @@ final class Autopilot {
         return peer.match() > 0 && peer.match() + NEARLY_ENTRIES > seen.last();
     }
 
-    /** Readmits members that other groups have already readmitted with a new directory id, since they no longer ask. */
+    /**
+     * Adds the changes that readmit members whose new data directory other groups have already accepted. Such members
+     * no longer request readmission themselves.
+     */
     private void again(Membership group, long now, List<Membership.Change> due) {
         if (!group.equals(compared)) {
             compared = group;

@@ -27,11 +27,11 @@ public final class IdentityFence {
     private final PeerAdmission others;
     private final Supplier<Membership> newest;
     private final BooleanSupplier complete;
-    // The inputs of the last check, and the members whose directory did not match.
+    // The configuration for which {@code mismatched} was last computed.
     private Membership known = Membership.NONE;
     private long peerVersion = -1;
     private Set<Long> mismatched = Set.of();
-    // The value last passed to the replica.
+    // Whether the replica was last told that the group does not recognize this node's data directory.
     private boolean disowned;
 
     /**
@@ -74,7 +74,11 @@ public final class IdentityFence {
         };
     }
 
-    /** Decides by this group's configuration only, because the log of a group that removed this node stays stale. */
+    /**
+     * Returns whether to accept a ReadIndex or TimeoutNow message from a peer. A peer whose readmission is not yet in
+     * all local logs is judged by this group's configuration alone, because the log of a group that removed this node
+     * stays stale.
+     */
     private boolean mayAsk(long key) {
         return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
     }
@@ -89,8 +93,9 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns false if this node may have lost the group's log, since every initial member has the first entry. A node
-     * that joined later may vote in a static group before it has received any entry.
+     * Returns whether the group's log can be trusted for voting. An empty log may have been lost, since every initial
+     * member has the first entry. The exception is a static group on a node that was never quarantined, which may
+     * simply have joined later.
      */
     private boolean began() {
         return !newest.get().members().isEmpty() || !others.keeps() || (group >= 0 && !others.wasQuarantined());

@@ -27,7 +27,7 @@ public final class LeaderBalancer {
 
     private static final int TOLERANCE = 4;
     private static final int TOLERANCE_PERCENT = 5;
-    /** Each transfer is an election, so one check starts only so many. */
+    /** The maximum number of transfers that one check starts. Each transfer causes an election. */
     private static final int TRANSFERS_MAX = 256;
 
     /** A group whose leader may be moved. */
@@ -46,7 +46,10 @@ public final class LeaderBalancer {
     private long checkAt;
     private int uneven;
 
-    /** Creates the balancer of one node; {@code eligible} tells whether a peer is reachable and as fit to lead. */
+    /**
+     * Creates the balancer of one node. {@code eligible} tests whether a peer is reachable and has the same leadership
+     * priority as this node.
+     */
     public LeaderBalancer(long self, MusterConfig.Timing timing, LongPredicate eligible) {
         this.self = self;
         this.eligible = eligible;

@@ -40,7 +40,7 @@ public final class LeaderPlacement {
     private boolean leads;
     // The term in which this node began a transfer, 0 if it did not.
     private long transferTerm;
-    // While the disk is full: the last voter that was asked to lead, and when and after how long the next is asked.
+    // The voter that was last asked to take over leadership because this node's disk is full, or 0.
     private long rotatedTo;
     private long rotateAt;
     private long holdNanos;
@@ -62,7 +62,7 @@ public final class LeaderPlacement {
         leads = self;
     }
 
-    /** Whether the leader of a term got its leadership by a transfer from this node. */
+    /** Returns whether the leader of a term got its leadership by a transfer from this node. */
     public boolean hasTransferred(long term) {
         boolean chosen = transferTerm != 0 && term == transferTerm + 1 && !leads;
         transferTerm = 0;
@@ -105,7 +105,7 @@ public final class LeaderPlacement {
         }
     }
 
-    /** Whether a leader must step aside because it is a witness or its disk hangs. Called on every tick. */
+    /** Returns whether a leader must step aside because it is a witness or its disk hangs. Called on every tick. */
     boolean isUnfit(Status seen, long now) {
         // After a whole election timeout a leader that cannot write steps down without a successor.
         boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2 + 2 * node.toleranceNanos();
@@ -141,7 +141,10 @@ public final class LeaderPlacement {
         }
     }
 
-    /** An observer would ignore the request to campaign, and writes would stall until the transfer times out. */
+    /**
+     * Returns why leadership cannot be transferred to a node, or null if it can. A node configured never to lead would
+     * ignore the request, and writes would stall until the transfer timed out.
+     */
     private @Nullable String whyNotLeader(long key) {
         if (key == 0) {
             return "no other voter that may lead can be reached";

@@ -29,14 +29,14 @@ final class LeaderPriority {
     private long candidate;
     // The last log index at the previous check.
     private long ended;
-    // The consecutive checks that have found this candidate, and how many are needed.
+    // The number of consecutive checks that have chosen the current candidate.
     private int found;
     private int needed = CHECKS;
     private long handedOverAt;
 
     /**
-     * Creates the check. {@code eagerness} returns a peer's {@link MusterConfig.Leadership#eagerness()}, or 0 without
-     * contact.
+     * Creates an instance. {@code eagerness} returns a peer's leadership priority ({@link
+     * MusterConfig.Leadership#eagerness()}), or 0 if the peer is disconnected.
      */
     LeaderPriority(MusterConfig config, LongToIntFunction eagerness) {
         this.own = config.leadership().eagerness();

@@ -88,7 +88,7 @@ public final class MembershipCoordinator {
         followsPriority = false;
     }
 
-    /** Leaves adding and removing members to requests: the leader admits no joining node and removes no dead one. */
+    /** Disables the automatic admission of joining nodes and the automatic removal of dead ones. */
     public void keepMembers() {
         autopilot.keepMembers();
     }

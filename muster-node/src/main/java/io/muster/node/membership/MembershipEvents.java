@@ -24,7 +24,7 @@ public final class MembershipEvents {
         this.told = known;
     }
 
-    /** The events since the last call. */
+    /** Returns the events for the membership changes that have completed since the last call. */
     public List<ClusterEvent> since(Status seen) {
         Membership now = seen.membership();
         boolean over = !now.electorate().joint() && seen.membershipIndex() <= seen.commit();

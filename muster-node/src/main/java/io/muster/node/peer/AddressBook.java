@@ -38,7 +38,7 @@ public final class AddressBook {
     private List<PeerAddress> found = List.of();
     // Addresses to probe for their node id.
     private final Set<PeerAddress> asked = new LinkedHashSet<>();
-    // The peers to connect to, and for former members the time at which to disconnect.
+    // The addresses of the peers that the transport was last told to connect to, by node key.
     private Map<Long, PeerAddress> served = Map.of();
     private final Map<Long, Long> leaving = new TreeMap<>();
     // Nodes that list this node as a member but are not in its log yet. One of them may be the leader.
@@ -199,7 +199,7 @@ public final class AddressBook {
         changed = true;
     }
 
-    /** All addresses if they have changed since the last call, else null. */
+    /** Returns all addresses to connect to or probe if they have changed since the last call; otherwise null. */
     public @Nullable List<PeerAddress> takeChanged(long now) {
         changed |= leaving.entrySet().removeIf(gone -> {
             boolean over = gone.getValue() - now <= 0;

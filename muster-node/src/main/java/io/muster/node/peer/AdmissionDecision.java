@@ -5,9 +5,12 @@ import io.muster.wire.Hello;
 
 /** The outcome of a handshake, as a pure function of the handshake, this node's metadata and its logs. */
 enum AdmissionDecision {
-    /** The same process as last time. */
+    /** The peer is the same process as at its last handshake. */
     KNOWN,
-    /** A new peer, a restart with the same directory, or a directory that the log names. */
+    /**
+     * The peer is accepted and must be recorded: it is new, has restarted with the same data directory, or has a
+     * directory that the log lists.
+     */
     RECORD,
     /** Other members have readmitted the peer, and this node's log is behind. */
     EXPECT,
@@ -19,7 +22,7 @@ enum AdmissionDecision {
     OTHER_DIRECTORY;
 
     /**
-     * Decides about a peer.
+     * Decides whether to accept a peer, from its handshake.
      *
      * @param durable whether this node stores its data
      */
@@ -54,9 +57,12 @@ enum AdmissionDecision {
     }
 
     /**
-     * A node that has lost its directory remembers no older one of a peer. Of two readmitted nodes, the log of the
-     * later one names the other. So two nodes know each other by other directories only if they were never in one
-     * cluster, or if one is a copy from before all others lost theirs.
+     * Returns whether the peer belongs to another cluster with the same name and node ids. The sign is that each node
+     * has recorded a different data directory for the other.
+     *
+     * <p>Data loss cannot cause that: a node that lost its directory has no old records of its peers, and of two
+     * readmitted nodes, the log of the later one lists the other. The only other cause is a copy of a directory from
+     * before all other nodes lost theirs.
      */
     private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
         long yours = theirs.info().yourData();

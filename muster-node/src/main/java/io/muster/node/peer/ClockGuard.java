@@ -37,7 +37,10 @@ public final class ClockGuard implements InstantSource {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long NONE = Long.MIN_VALUE;
     private static final long UPDATE_MILLIS = 250;
-    /** Clocks that are set together disagree until the next query, which deserves no warning. */
+    /**
+     * How long clock skew must last before a warning. Clocks that are adjusted together appear to disagree until the
+     * next query.
+     */
     private static final long WARN_AFTER_MILLIS = 2_000;
 
     private static final long WARN_AGAIN_MILLIS = 60_000;
@@ -51,7 +54,8 @@ public final class ClockGuard implements InstantSource {
     private final Map<Long, Long> offsets = new TreeMap<>();
     private Supplier<? extends Collection<Long>> voters = List::of;
     private BiPredicate<Long, Call> sender = (peer, call) -> false;
-    // The next three are offsets from the monotonic clock, or NONE.
+    // This node's wall clock as an offset from its monotonic clock, or {@link #NONE}. The next two fields use the same
+    // form.
     private long own = NONE;
     private long reference = NONE;
     private long agreed = NONE;
@@ -69,7 +73,10 @@ public final class ClockGuard implements InstantSource {
         this.origin = environment.nanoTime();
     }
 
-    /** Connects the guard to the keys of the current voters and to the bulk lane; before the loop starts. */
+    /**
+     * Sets the source of the current voters' keys and the function that sends clock queries. Must be called before the
+     * event loop starts.
+     */
     public void begin(Supplier<? extends Collection<Long>> currentVoters, BiPredicate<Long, Call> bulkLane) {
         voters = currentVoters;
         sender = bulkLane;
@@ -79,12 +86,14 @@ public final class ClockGuard implements InstantSource {
         return Math.floorDiv(environment.nanoTime() - origin, 1_000_000);
     }
 
-    /** Returns this node's unguarded time of day as peers receive it, where 0 would mean that it reports none. */
+    /**
+     * Returns the wall-clock time to report to peers. It is at least 1, because 0 means that a node reports no time.
+     */
     long reported() {
         return Math.max(1, environment.clock().millis());
     }
 
-    /** Records a peer's time of day, or forgets it for 0. */
+    /** Records a peer's wall-clock time. A time of 0 removes the record. */
     void note(long peer, long millis) {
         if (offsets.size() >= PEERS_MAX) {
             offsets.keySet().retainAll(voters.get());
@@ -186,12 +195,15 @@ public final class ClockGuard implements InstantSource {
                 + (skew > 0 ? "follows the median" : "stands still") + ". Synchronize the clocks of all nodes";
     }
 
-    /** Returns how far this node's clock is ahead of the reference time, in milliseconds; on any thread. */
+    /** Returns how far this node's clock is ahead of the reference time, in milliseconds. Thread-safe. */
     public long skewMillis() {
         return skew;
     }
 
-    /** Returns the number of entries that got the bound instead of this node's time; on any thread. */
+    /**
+     * Returns the number of entries whose timestamp was capped because this node's clock was too far ahead.
+     * Thread-safe.
+     */
     public long limitedEntries() {
         return limited.get();
     }

@@ -34,7 +34,7 @@ public final class FailureDetector {
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** What is known of one peer. */
+    /** The reachability and round-trip time of one peer. */
     private static final class Contact {
         private volatile long heard = NEVER;
         private volatile boolean up;
@@ -61,13 +61,13 @@ public final class FailureDetector {
         this.responsiveNanos = 2 * config.timing().heartbeatInterval().toNanos();
     }
 
-    /** Whether a connection exists. A connection can outlast a machine that has crashed. */
+    /** Returns whether a connection exists. A connection can outlast a machine that has crashed. */
     @ConfinedTo("loop")
     boolean connected(long peer) {
         return transport.connected(peer);
     }
 
-    /** Whether the peer was heard within two heartbeat intervals. */
+    /** Returns whether the peer was heard within two heartbeat intervals. */
     @ConfinedTo("loop")
     boolean responsive(long peer) {
         return transport.silenceNanos(peer) < responsiveNanos;
@@ -115,7 +115,8 @@ public final class FailureDetector {
     }
 
     /**
-     * Extends the silence limit. With very many groups, reporting a silent peer to all of them stalls this node too.
+     * Extends the time without a message after which a peer counts as unreachable. A node with very many groups needs
+     * this, because notifying all of them of an unreachable peer stalls it.
      */
     public void tolerate(long nanos) {
         silenceMax = configuredSilence + nanos;
@@ -125,7 +126,7 @@ public final class FailureDetector {
         return silenceMax - configuredSilence;
     }
 
-    /** Whether the peer was connected and within the silence limit at the last tick. */
+    /** Returns whether the peer was connected and within the silence limit at the last tick. */
     public boolean alive(long key) {
         Contact peer = peers.get(key);
         return key == self || (peer != null && peer.up);
@@ -147,14 +148,14 @@ public final class FailureDetector {
         return key == self ? 0 : peer == null ? -1 : peer.roundTrip.micros();
     }
 
-    /** Age of the last sign of life in milliseconds, -1 if there was none. */
+    /** Returns the milliseconds since the last message from a peer, or -1 if there was none. */
     public long ageMillis(long key, long now) {
         @Nullable Contact peer = peers.get(key);
         long last = peer == null ? NEVER : peer.heard;
         return last == NEVER ? -1 : Math.max(0, now - last) / 1_000_000;
     }
 
-    /** How many of these nodes this one is in contact with, itself included if it is among them. */
+    /** Returns how many of the given nodes are reachable. This node counts as reachable. */
     public int reached(Collection<Long> keys) {
         int count = 0;
         for (long key : keys) {
@@ -163,7 +164,7 @@ public final class FailureDetector {
         return count;
     }
 
-    /** How many members this node is in contact with, itself included. */
+    /** Returns the number of reachable members, including this node. */
     public int reached() {
         return 1 + reached(peers.keySet());
     }

@@ -19,7 +19,7 @@ public final class JoinRequests {
     private static final int MAX = 64;
 
     /**
-     * The request of one node.
+     * One node's request to join or to be readmitted.
      *
      * @param data its directory id
      * @param joins whether groups that lack the node should add it; false for a removed node that has kept its data

@@ -25,7 +25,7 @@ public final class KnownMembers {
         outdated = true;
     }
 
-    /** Whether it is time to {@link #follow}. */
+    /** Returns whether a configuration has changed since the list was last rebuilt. */
     @ConfinedTo("loop")
     public boolean isOutdated() {
         return outdated;
@@ -58,7 +58,7 @@ public final class KnownMembers {
         return members;
     }
 
-    /** Id of a member, null if it is none. */
+    /** Returns the id of the member with a key, or null if there is no such member. */
     public @Nullable String nameOf(long key) {
         MemberInfo profile = members.get(key);
         return profile == null ? null : profile.id();

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalIdentity {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** The standing of this node. Only a trusted node votes or campaigns. */
+    /** Whether the cluster accepts this node's data directory. Only a trusted node votes or campaigns. */
     public enum State {
-        /** No member has contradicted the data directory. */
+        /** No member has rejected this node's data directory. */
         TRUSTED,
         /** The data directory is not the one that members recorded. */
         QUARANTINED,
@@ -43,7 +43,7 @@ public final class LocalIdentity {
     private volatile @Nullable String rejection;
     private long rejectedAt;
     private volatile boolean abandoned;
-    // A directory gets a new id at most once per process.
+    // Whether the data directory got a new id after a rollback. That happens at most once per process.
     private boolean renewed;
     private boolean unannounced;
     private long version;
@@ -55,7 +55,7 @@ public final class LocalIdentity {
         this.environment = environment;
     }
 
-    /** Returns the current state; on any thread. */
+    /** Returns the current state. Thread-safe. */
     public State state() {
         if (metadata.now().quarantined()) {
             return State.QUARANTINED;
@@ -76,7 +76,10 @@ public final class LocalIdentity {
         abandoned = true;
     }
 
-    /** A peer has recorded another directory for this node. The key is 0 if the peer is unknown. */
+    /**
+     * Handles a peer's report that it recorded another data directory for this node. Quarantines this node unless the
+     * peer's log is outdated. {@code peer} is 0 if the sender is unknown.
+     */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
         // The log of a removed member is stale.
@@ -91,7 +94,10 @@ public final class LocalIdentity {
         quarantine(text);
     }
 
-    /** A peer has seen a later state of this directory. That is true whatever the peer's log says. */
+    /**
+     * Quarantines this node because a peer has seen a later state of its data directory. That proves a rollback even if
+     * the peer's log is outdated.
+     */
     void onRollback(String text) {
         if (renewed) {
             quarantine(text);
@@ -106,7 +112,7 @@ public final class LocalIdentity {
     }
 
     private void quarantine(String text) {
-        // First, so that no other thread sees the quarantine without its reason.
+        // Sets the reason first, so that no other thread sees the quarantine without it.
         rejected("MUSTER-0604 " + text);
         NodeMetadata before = metadata.now();
         if (!before.quarantined() && metadata.keeps()) {
@@ -145,8 +151,8 @@ public final class LocalIdentity {
     }
 
     /**
-     * Whether the peers must be told of a change of state; returns true once per change. Peers rely on a readmission,
-     * so it is announced only when it is durable.
+     * Returns whether the peers must be told of a change of state; returns true once per change. Peers rely on a
+     * readmission, so it is announced only when it is durable.
      */
     public boolean takeAnnouncement() {
         boolean due = unannounced && (state() == State.QUARANTINED || metadata.isDurable());
@@ -154,7 +160,7 @@ public final class LocalIdentity {
         return due;
     }
 
-    /** Returns why peers reject this node, starting with a code, or null if none does; on any thread. */
+    /** Returns why peers reject this node, starting with a code, or null if none does. Thread-safe. */
     public @Nullable String rejectionReason() {
         String last = rejection;
         return last != null || state() != State.QUARANTINED

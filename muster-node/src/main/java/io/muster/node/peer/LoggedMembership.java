@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers from the current logs who the members are and which directory id each one has.
  *
- * @param groups state of all groups
- * @param staticGroups state of those that every member has at any time
- * @param unplaced state of all groups but the placed shards
+ * @param groups supplies the statuses of all groups
+ * @param staticGroups supplies the statuses of the static groups that have a replica on every member
+ * @param unplaced supplies the statuses of all groups except shards that are placed on selected nodes
  */
 @ConfinedTo("loop")
 record LoggedMembership(
@@ -32,14 +32,14 @@ record LoggedMembership(
         return null;
     }
 
-    /** Whether each group that every member has knows any members at all. */
+    /** Returns whether every static group has a nonempty configuration on this node. */
     boolean known() {
         List<Status> all = staticGroups.get();
         return !all.isEmpty()
                 && all.stream().noneMatch(each -> each.membership().members().isEmpty());
     }
 
-    /** Whether one of the groups knows any members. */
+    /** Returns whether any group has a nonempty configuration on this node. */
     boolean any() {
         return groups.get().stream()
                 .anyMatch(each -> !each.membership().members().isEmpty());
@@ -72,7 +72,7 @@ record LoggedMembership(
         return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
 
-    /** Whether a node has the only vote in all groups. */
+    /** Returns whether a node is the only voter in all static groups. */
     boolean isAlone(long self) {
         return staticGroups.get().stream()
                 .allMatch(each -> each.membership().electorate().isOnly(self));
@@ -129,8 +129,9 @@ record LoggedMembership(
     }
 
     /**
-     * Whether the newest configuration of every group that has the node lists this directory as a learner without an
-     * outgoing vote. A leader appends such an entry only after the change that ended any earlier vote is committed.
+     * Returns whether the newest configuration of every group that has the node lists this directory as a learner
+     * without an outgoing vote. A leader appends such an entry only after the change that ended any earlier vote is
+     * committed.
      */
     boolean admittedAsLearner(long key, long data) {
         return known()

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param witness whether it keeps the log without the state
  */
 public record MemberInfo(String id, String address, long data, boolean rises, boolean witness) {
-    /** Thousands of groups name the same few members, and a handshake looks at all groups. */
+    /**
+     * A cache of recently decoded values. A handshake reads the members of all groups, and thousands of groups list the
+     * same few members.
+     */
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 
     /** Describes a member that is not a witness. */

@@ -19,7 +19,9 @@ public final class MemberLabels {
         labels.put(self, ordered(configured));
     }
 
-    /** Handshakes carry the labels in this order, so their bytes must not depend on hash codes. */
+    /**
+     * Copies labels into a set that keeps their order, so that the bytes of a handshake do not depend on hash codes.
+     */
     private static Set<String> ordered(List<String> labels) {
         return Collections.unmodifiableSet(new LinkedHashSet<>(labels));
     }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the groups of a node access to its transport, peers, health and metrics. */
 public final class NodeContext implements NodePorts {
-    /** Writes in flight may fill at most 1/UNDERWAY of the last segment, so that they cannot use up its reserve. */
+    /**
+     * The divisor of the segment size that limits the bytes in flight while no further log segment can be allocated.
+     * The limit protects the space reserved for votes and membership changes.
+     */
     private static final int UNDERWAY = 16;
 
     private final MusterConfig config;

@@ -37,10 +37,13 @@ public record NodeMetadata(
         boolean resident,
         long namedAt,
         List<Long> incarnations) {
-    /** Most peers that are remembered: more than a cluster has members. */
+    /** The maximum number of recorded peers. It exceeds the maximum cluster size. */
     static final int MET_MAX = 240;
 
-    /** The number of incarnations kept. An old copy is detected unless it has started more often in isolation. */
+    /**
+     * The number of recent process start ids that are kept. An old copy of the directory is detected unless it was
+     * started more often than this without meeting a peer.
+     */
     static final int INCARNATIONS_MAX = 32;
 
     /** A peer's directory id, start count and incarnation at its last handshake. */
@@ -133,7 +136,7 @@ public record NodeMetadata(
         return joins && !resident;
     }
 
-    /** Returns a copy marked as {@link #resident}. */
+    /** Returns a copy which records that all static groups list this data directory. */
     public NodeMetadata settled() {
         return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, incarnations);
     }

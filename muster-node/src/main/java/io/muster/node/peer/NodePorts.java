@@ -11,31 +11,33 @@ import org.jspecify.annotations.Nullable;
 
 /** The services of the node that the components of a group may use, on the event loop only. */
 public interface NodePorts {
-    /** Node key of this node. */
+    /** Returns the key of this node. */
     long self();
 
-    /** Id of the cluster. */
+    /** Returns the id of the cluster. */
     UUID cluster();
 
     MusterConfig config();
 
-    /** Sends on the bulk lane; false if there is no connection or too much is waiting. */
+    /** Sends a call to a peer. Returns false if there is no connection or its send queue is full. */
     boolean send(long peer, Call call);
 
-    /** Whether there is a connection to a node. */
+    /** Returns whether there is a connection to a node. */
     boolean connected(long peer);
 
-    /** How long nothing has come from a peer; {@link Long#MAX_VALUE} without a connection. */
+    /**
+     * Returns the nanoseconds since the last message from a peer, or {@link Long#MAX_VALUE} if there is no connection.
+     */
     long silenceNanos(long peer);
 
-    /** Whether a peer was heard within two heartbeat intervals. */
+    /** Returns whether a peer was heard within two heartbeat intervals. */
     boolean responsive(long peer);
 
     /** Returns the id of a member, or null if the key is unknown. */
     @Nullable
     String nameOf(long key);
 
-    /** Where a node listens, null if that is not known. */
+    /** Returns a node's address, or null if it is unknown. */
     @Nullable
     String addressOf(long key);
 
@@ -50,12 +52,12 @@ public interface NodePorts {
     /** Returns whether this node is stopping and refuses forwarded calls. */
     boolean stopping();
 
-    /** Whether this node is stopping or about to; on any thread. */
+    /** Returns whether this node is stopping or about to. Thread-safe. */
     default boolean stopAnnounced() {
         return stopping();
     }
 
-    /** Whether a node is this one, or was in contact at the last tick; on any thread. */
+    /** Returns whether a node was reachable at the last tick; always true for this node. Thread-safe. */
     default boolean alive(long key) {
         return key == self() || connected(key);
     }
@@ -68,10 +70,9 @@ public interface NodePorts {
     @Nullable
     MusterException full(@Nullable CommandId id, LongSupplier underway);
 
-    /** Counters of this node. */
     NodeMetrics metrics();
 
-    /** Returns how much longer than configured this node may take for a step, because it has very many groups. */
+    /** Returns the extra time that failure detection allows because this node has very many groups. */
     default long toleranceNanos() {
         return 0;
     }

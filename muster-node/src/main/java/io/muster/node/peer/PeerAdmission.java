@@ -64,9 +64,9 @@ public final class PeerAdmission implements HandshakePolicy {
     /**
      * Sets the sources of the groups' statuses and the members' addresses, before the first handshake.
      *
-     * @param replicas state of all groups
-     * @param everywhere state of those that every member has at any time
-     * @param members where members may be dialled, the leaders first
+     * @param replicas supplies the statuses of all groups
+     * @param everywhere supplies the statuses of the static groups that have a replica on every member
+     * @param members supplies the members' addresses, leaders first
      */
     public void begin(
             Supplier<List<Status>> replicas,
@@ -289,7 +289,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return rejections.text(environment.nanoTime());
     }
 
-    /** Advances the identity of this node and the records of its peers. */
+    /** Updates this node's quarantine state, the peer records and the clock guard. Called on every tick. */
     public void tick(long now) {
         identity.tick(now, logs);
         peerRegistry.tick(now, logs);
@@ -313,7 +313,10 @@ public final class PeerAdmission implements HandshakePolicy {
         return peerRegistry;
     }
 
-    /** Adds what handshakes have reported to a member's entry. */
+    /**
+     * Returns a member's configuration data, completed with the address, directory id and witness flag from its
+     * handshakes.
+     */
     public MemberInfo completed(long key, MemberInfo logged) {
         return peerRegistry.completed(key, logged);
     }

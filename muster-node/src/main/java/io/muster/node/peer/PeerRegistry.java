@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerRegistry {
     /**
-     * The knowledge about one peer.
+     * The recorded facts about one peer.
      *
      * @param handshake its latest handshake, null if there was none
      * @param lacking the commands of this release that it cannot apply, null if it runs the same release
@@ -40,7 +40,7 @@ public final class PeerRegistry {
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final JoinRequests joinRequests = new JoinRequests();
     private final MemberLabels labels;
-    // Summaries of the records, because every write and every tick asks.
+    // Whether any peer runs a release with different commands. Cached, because every write checks it.
     private volatile boolean mixed;
     private boolean anyAhead;
     private long version;
@@ -100,7 +100,9 @@ public final class PeerRegistry {
         put(key, new Peer(old.handshake, old.lacking, metadata.change(own.meeting(key, directory)), null));
     }
 
-    /** Remembers a directory that other members have readmitted, until this node's log names it. */
+    /**
+     * Remembers a peer's new data directory, which other members have readmitted, until this node's log records it too.
+     */
     void expect(long key, NodeMetadata.Met directory) {
         Peer old = peer(key);
         put(key, new Peer(old.handshake, old.lacking, old.page, directory));
@@ -114,7 +116,7 @@ public final class PeerRegistry {
         }
     }
 
-    /** Records the expected directories that the log has caught up with, and expires join requests. */
+    /** Stores the new data directories of readmitted peers once the local log lists them, and expires join requests. */
     void tick(long now, LoggedMembership logs) {
         if (anyAhead) {
             new TreeSet<>(peers.keySet()).forEach(key -> {
@@ -140,12 +142,12 @@ public final class PeerRegistry {
         return met == null ? 0 : met.data();
     }
 
-    /** Whether other members have readmitted a peer while this node's log does not say so yet. */
+    /** Returns whether other members have readmitted a peer while this node's log does not say so yet. */
     public boolean isAheadOfLog(long key) {
         return peer(key).readmitted != null;
     }
 
-    /** Whether the record of a peer is durable, so that its messages may count. */
+    /** Returns whether a peer's identity is durably recorded, so that its messages may be processed. */
     public boolean mayCount(long key) {
         return metadata.isDurable() || peer(key).page <= metadata.durable();
     }
@@ -159,7 +161,10 @@ public final class PeerRegistry {
         return joinRequests;
     }
 
-    /** Adds what handshakes have reported to a member's entry; the first configuration holds only node ids. */
+    /**
+     * Returns a member's configuration data, completed from its handshakes. The first configuration holds only node
+     * ids.
+     */
     MemberInfo completed(long key, MemberInfo logged) {
         NodeMetadata own = metadata.now();
         NodeMetadata.Met peer = key == self
@@ -207,12 +212,12 @@ public final class PeerRegistry {
         return null;
     }
 
-    /** Whether any peer runs a release with other commands. */
+    /** Returns whether any peer runs a release with other commands. */
     public boolean isMixed() {
         return mixed;
     }
 
-    /** Whether a peer runs a release with other commands. */
+    /** Returns whether a peer runs a release with other commands. */
     public boolean differs(long key) {
         return peer(key).lacking != null;
     }
@@ -233,19 +238,19 @@ public final class PeerRegistry {
         return labels;
     }
 
-    /** Whether a peer still considers itself quarantined, so that it would grant no vote. */
+    /** Returns whether a peer still considers itself quarantined, so that it would grant no vote. */
     public boolean isQuarantined(long key) {
         HandshakeInfo last = of(key);
         return last != null && last.wish().again();
     }
 
-    /** Whether a node may lead; true without a handshake. */
+    /** Returns whether a node's settings allow it to become leader; true for a peer that has not connected yet. */
     public boolean mayLead(long key) {
         HandshakeInfo last = of(key);
         return key == self ? config.leadership().patience() > 0 : last == null || last.leads() > 0;
     }
 
-    /** Whether a node is a witness; the log decides without a handshake. */
+    /** Returns whether a node is a witness, according to its last handshake, or to the log if there was none. */
     public boolean witness(long key, MemberInfo logged) {
         HandshakeInfo last = of(key);
         return key == self ? config.membership().witness() : last == null ? logged.witness() : last.witness();

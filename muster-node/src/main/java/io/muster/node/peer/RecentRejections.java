@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
  * <p>The transport's thread writes the state; any thread may read it.
  */
 public final class RecentRejections {
-    /** Each address is tried again within two seconds. */
+    /**
+     * How long a rejection is remembered. A persistent one is refreshed sooner, because each address is retried within
+     * two seconds.
+     */
     private static final long LASTS_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final int SHOWN_MAX = 3;

@@ -2,7 +2,10 @@ package io.muster.node.peer;
 
 /** The smoothed round-trip time to one peer, with the gain of RFC 6298. The event loop writes it; any thread reads. */
 public final class RoundTripTime {
-    /** A node that has just started answers slowly, so the lowest of this many samples is the initial value. */
+    /**
+     * The number of samples whose minimum is the initial estimate. The minimum is used because a node that has just
+     * started answers slowly.
+     */
     private static final int INITIAL_SAMPLES = 4;
 
     private int samples;
@@ -23,12 +26,12 @@ public final class RoundTripTime {
         return samples == INITIAL_SAMPLES;
     }
 
-    /** Discards the history at the next sample, because the peer may return from another place. */
+    /** Restarts the estimate with the next sample, because a reconnected peer may have moved. */
     void restart() {
         samples = 0;
     }
 
-    /** Returns the time, rounded up, or -1 without a sample. */
+    /** Returns the round-trip time in microseconds, rounded up, or -1 if there is no sample. */
     long micros() {
         long current = nanos;
         return current < 0 ? -1 : Math.ceilDiv(current, 1000);

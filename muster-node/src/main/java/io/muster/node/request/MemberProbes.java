@@ -101,7 +101,10 @@ final class MemberProbes {
         }
     }
 
-    /** Takes a sample if a response belongs to a probe. One that has waited out a pause is no sample. */
+    /**
+     * Records the round-trip time if a response answers the latest probe. A response after the timeout is ignored,
+     * because a process pause may have delayed it.
+     */
     void onResponse(long peer, long token, long now) {
         Probe probe = latest.get(peer);
         if (probe != null && probe.token == token && !probe.answered && now - probe.sentAt < TIMEOUT_NANOS) {

@@ -174,7 +174,10 @@ public final class RequestRouter {
         }
     }
 
-    /** A call of an entity runs user code, so a platform thread would only add a thread switch. */
+    /**
+     * Returns whether a topic's handler is internal and so runs on Muster's platform threads. Entity calls are
+     * excluded: they run user code, so they would only gain a thread switch.
+     */
     private static boolean isOwnWork(String topic) {
         return topic.startsWith("muster.") && !topic.startsWith("muster.entities");
     }
@@ -251,7 +254,7 @@ public final class RequestRouter {
         }
     }
 
-    /** Fails the open requests to a peer whose bulk lane has closed. */
+    /** Fails the open requests to a peer whose connection has closed. */
     public void onDisconnected(long peer) {
         for (Sent open : List.copyOf(sent.values())) {
             if (open.peer == peer) {
@@ -260,7 +263,7 @@ public final class RequestRouter {
         }
     }
 
-    /** Runs the work of other threads, and ends the requests whose deadline has passed. */
+    /** Runs the tasks that other threads have queued, and ends the requests whose deadline has passed. */
     public void poll(long nowNanos) {
         tasks.drain(task -> task.work.run());
         probes.poll(nowNanos - origin);

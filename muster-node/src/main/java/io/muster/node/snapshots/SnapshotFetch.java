@@ -25,13 +25,13 @@ final class SnapshotFetch {
     private final SnapshotMark mark;
     private final long token;
     private long peer;
-    /** Null until the snapshot's size is known. */
+    /** The writer of the local file; null until the snapshot's size is known. */
     private @Nullable SnapshotWriter writer;
-    /** Null before the first step, and while the writer scans a partial download. */
+    /** The transfer state; null before the first step, and while the writer scans a partial download. */
     private @Nullable SnapshotDownload download;
 
     private boolean gone;
-    /** The bytes received and the time when the current measurement of the sender's speed began. */
+    /** The number of bytes that had been received when the current measurement of the sender's speed began. */
     private long judged;
 
     private long judgedAt;
@@ -62,7 +62,7 @@ final class SnapshotFetch {
         return peer;
     }
 
-    /** Whether the node that is asked does not have this snapshot. */
+    /** Returns whether the source node has replied that it does not have this snapshot. */
     boolean gone() {
         return gone;
     }
@@ -94,7 +94,7 @@ final class SnapshotFetch {
         return download == null ? nowNanos : download.askAt();
     }
 
-    /** Asks another node for the rest, or the same one over a new connection. */
+    /** Continues the download from another node, or from the same node over a new connection. */
     void askFrom(long other, long nowNanos) {
         peer = other;
         gone = false;

@@ -15,13 +15,13 @@ public final class SnapshotProgress {
      * while a snapshot is under way, otherwise by the applier.
      */
     public volatile @Nullable SnapshotMark tail;
-    /** Number of entries before the end of the snapshot that stay in the log. */
+    /** The number of entries covered by the snapshot that the log keeps for lagging followers. */
     public volatile long retain;
     /** Size of the latest snapshot in bytes. */
     public volatile long size;
     /** Whether the snapshot thread still works on the snapshot. */
     public volatile boolean underway;
-    /** Why a snapshot failed last, for a caller that requested it. */
+    /** The cause of the last failed snapshot, kept for the caller that requested it; null if there is none. */
     public volatile @Nullable Exception failure;
 
     /** When the latest snapshot was completed or abandoned. */
@@ -34,7 +34,7 @@ public final class SnapshotProgress {
         this.nanoTime = nanoTime;
     }
 
-    /** Records that the snapshot is durable or was abandoned; on any thread. */
+    /** Records that the snapshot is durable or was abandoned. Thread-safe. */
     public void end() {
         endedAt = nanoTime.getAsLong();
         underway = false;

@@ -39,7 +39,7 @@ final class SnapshotSender {
     /** The open snapshots, least recently used first. */
     private final LinkedHashMap<Key, Lent> lent = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The peer that was served last, and when. */
+    /** The key of the peer that was served last, or 0. */
     private long servedPeer;
 
     private long servedAt;

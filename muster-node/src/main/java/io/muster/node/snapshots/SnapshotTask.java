@@ -19,7 +19,7 @@ import java.util.List;
 public abstract sealed class SnapshotTask extends Mailbox.Item {
     private SnapshotTask() {}
 
-    /** A peer requests a chunk, or asks which snapshot is available. */
+    /** A peer's request for a chunk, or for the identity of the newest snapshot. */
     public static final class Asked extends SnapshotTask {
         final long peer;
         final Call.SnapshotAsk ask;
@@ -30,7 +30,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** The leader has a snapshot that this node needs. */
+    /** The leader's offer of a snapshot that this node must download. */
     public static final class Offered extends SnapshotTask {
         final long peer;
         final int group;
@@ -46,8 +46,9 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
 
         /**
-         * Lists the connected followers from the offer, because the local log may not know them. The list starts after
-         * this node's key, so that different nodes try different followers first.
+         * Creates the task with the connected followers as alternative sources. They are taken from the snapshot's
+         * configuration, because the local log may not list them. The order starts after this node's key, so that
+         * different nodes try different followers first.
          */
         public static Offered of(Effect.FetchSnapshot fetch, int group, NodePorts node) {
             List<Long> followers = Membership.decode(fetch.mark().members()).members().stream()
@@ -60,7 +61,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A follower reports which snapshot it can send. */
+    /** A follower's reply that names the snapshot which it can send. */
     public static final class Held extends SnapshotTask {
         final long peer;
         final Call.SnapshotHeld held;
@@ -82,7 +83,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A state that was frozen is to be written. */
+    /** A request to write a frozen copy of the state as a snapshot. */
     public static final class Save extends SnapshotTask {
         final int group;
         public final SnapshotMark mark;
@@ -97,7 +98,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A state was written, and is to be made durable. */
+    /** A request to make a snapshot durable that the applier has written. */
     public static final class Finish extends SnapshotTask {
         final int group;
         final SnapshotMark mark;
@@ -112,7 +113,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A group was deleted, or its local replica was dropped. */
+    /** A request to delete a group's snapshots, because the group was deleted or its local replica was dropped. */
     public static final class Forget extends SnapshotTask {
         final int group;
 
@@ -128,7 +129,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** The bulk lane to a peer has reconnected, so messages in flight are lost. */
+    /** A notification that a peer has reconnected, so that chunk requests in flight must be repeated. */
     public static final class Connected extends SnapshotTask {
         final long peer;
 

@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotWorker implements Duty {
     /** Receives the worker's output, on the snapshot thread. */
     interface Outlets {
-        /** Sends something on the bulk lane; it may be lost. */
+        /** Sends a message to a peer. The message may be lost. */
         void send(long peer, Call call);
 
         /** Reports a durable local snapshot. The log keeps the last {@code retain} entries that it covers. */
         void taken(int group, SnapshotMark mark, long retain);
 
-        /** A snapshot of another node is durable here. */
+        /** Reports that a snapshot downloaded from another node is durable. */
         void fetched(int group, SnapshotMark mark);
 
         /** Reports that the snapshot which the replica requests is already stored. */
@@ -99,7 +99,7 @@ public final class SnapshotWorker implements Duty {
         this.out = out;
     }
 
-    /** Returns the default pace with the configured throttle. */
+    /** Returns the default transfer settings with the given rate limit. */
     public static Pace pace(long bytesPerSecond) {
         Pace usual = Pace.DEFAULT;
         return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
@@ -179,7 +179,9 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** The offer holds all that a witness needs of a snapshot. */
+    /**
+     * Stores a snapshot without content on a witness, which needs only the index and members from the leader's offer.
+     */
     private void write(int group, SnapshotMark mark) {
         try (SnapshotWriter writer = store.write(group, mark)) {
             writer.commit();

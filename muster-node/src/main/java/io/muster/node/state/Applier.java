@@ -132,7 +132,7 @@ public final class Applier implements Duty {
         }
     }
 
-    /** Splits the entries at each index that is to be captured. */
+    /** Applies entries, and pauses at each index at which a caller has requested a snapshot. */
     private void applyAndCapture(ApplyTask.Entries task) {
         int size = task.entries.size();
         for (int from = 0, to; from < size; from = to) {

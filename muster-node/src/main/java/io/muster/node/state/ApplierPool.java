@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * of a lease. Shards run no user code, so more appliers than processors would only add context switches.
  */
 public final class ApplierPool {
-    /** The most appliers of each kind. Each one costs memory. */
+    /** The maximum number of applier threads for each kind of group. Each one costs memory. */
     static final int MAX = 8;
 
     public static final ApplierPool NONE = new ApplierPool();
@@ -31,7 +31,10 @@ public final class ApplierPool {
         SERVICE,
         SHARD;
 
-        /** The group catalog has the prefix of services, but runs beside the groups that it lists. */
+        /**
+         * Classifies a group by its name. The catalog has the prefix of the services, but shares the appliers of the
+         * application groups that it lists.
+         */
         static Kind of(String group) {
             if (!group.startsWith("muster-") || group.equals("muster-groups")) {
                 return APPLICATION;

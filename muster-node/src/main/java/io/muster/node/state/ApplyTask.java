@@ -46,9 +46,12 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** The group is deleted, or this node drops its replica. */
+    /** A request to discard a group's state, because the group was deleted or this node drops its replica. */
     public static final class Forget extends ApplyTask {
-        /** For a dropped replica: runs when its state is empty and its snapshots are deleted. */
+        /**
+         * The callback that runs once a dropped replica's state is reset and its snapshots are deleted; null for a
+         * deleted group.
+         */
         final @Nullable Runnable emptied;
 
         public Forget(int group, GroupStateMachine state) {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * reaches the index, and none replaces the result before the caller has opened it.
  */
 public final class Capture {
-    /** Selects the state that is current when the snapshot can start. */
+    /** The index value that requests a snapshot of whichever state is current when the snapshot starts. */
     public static final long CURRENT = -1;
 
     static final long UNSET = 0;
@@ -19,17 +19,23 @@ public final class Capture {
     private volatile long index = UNSET;
     private volatile boolean released;
 
-    /** Returns a future that completes when no other snapshot is under way, or when the capture is missed. */
+    /**
+     * Returns a future that completes when no other snapshot of the group is in progress, or when this request has
+     * failed.
+     */
     public CompletableFuture<Boolean> ready() {
         return ready;
     }
 
-    /** Returns a future that completes with true when the snapshot is durable, or with false if it is missed. */
+    /**
+     * Returns a future that completes with true when the snapshot is durable, or with false if the state at the
+     * requested index is unavailable.
+     */
     public CompletableFuture<Boolean> stored() {
         return stored;
     }
 
-    /** Sets the index. The capture is missed if the state has already passed it. */
+    /** Sets the log index at which to take the snapshot. The request fails if later entries are already applied. */
     public void at(long committed) {
         index = committed;
     }

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 /** The open {@link Capture}s of one applier. It starts the snapshot of each when the state is at its index. */
 @ConfinedTo("apply")
 final class Captures {
-    /** A capture that gets no index in this time is missed, because its caller may be on a node that has failed. */
+    /**
+     * How long a snapshot request may wait for its index before it fails. Its caller may be on a node that has crashed.
+     */
     static final Duration LAPSE = Duration.ofMinutes(1);
 
     private static final class Open {
@@ -54,8 +56,8 @@ final class Captures {
     }
 
     /**
-     * Fails the captures that wait for an index, after the group has loaded another node's snapshot. That node was not
-     * told to keep data for the backup.
+     * Fails the pending requests for a snapshot at a specific index, after the group has loaded another node's
+     * snapshot. That node may already have discarded data that the backup needs.
      */
     void installed(int group) {
         List<Open> all = groups.get(group);
@@ -81,7 +83,7 @@ final class Captures {
     }
 
     /**
-     * Advances the captures of a group before more entries are applied.
+     * Advances the snapshot requests of a group before more entries are applied.
      *
      * @return the lowest index to capture that is at least {@code next}, or {@link Long#MAX_VALUE}
      */
@@ -100,7 +102,7 @@ final class Captures {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns whether the last capture of the group has ended. */
+    /** Starts or completes the snapshot requests of one group, and returns whether none is left. */
     private boolean advance(List<Open> all, long now) {
         ApplyTask.Snapshot any = all.getFirst().task;
         all.removeIf(open -> open.capture.isReleased());
@@ -131,7 +133,10 @@ final class Captures {
         }
     }
 
-    /** Starts the snapshot if it is due. Returns false if the capture is missed. */
+    /**
+     * Starts the requested snapshot if the state has reached its index. Returns false if the index has been passed or
+     * the request has expired.
+     */
     private boolean await(Open open, boolean otherStarted, long now) {
         int group = open.task.group;
         // Read before the marks: a snapshot that has ended is in the store, or has failed.

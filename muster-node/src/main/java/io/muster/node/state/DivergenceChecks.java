@@ -19,7 +19,10 @@ final class DivergenceChecks {
         this.snapshots = snapshots;
     }
 
-    /** Notes the group of a task, and delivers the task if it is a message from a peer. */
+    /**
+     * Registers or removes the divergence detector of a task's group, and passes the task to it if it is a message from
+     * a peer.
+     */
     void accept(ApplyTask task) {
         DivergenceDetector detector = task.state.detector();
         if (detector == null) {

@@ -51,16 +51,17 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final String group;
     private final CommandHandler handler;
     private final NoticeHub notices;
-    // The notices of the current batch; applier only.
+    // The notices that the commands of the current batch have published for subscribers. Applier only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
-    // Replaced when a snapshot is restored.
+    // The application's state with the client sessions. Restoring a snapshot replaces it.
     private ReplicatedState state;
-    // The last applied entry and configuration, which identify a snapshot; applier only.
+    // The id of the last applied entry. Applier only.
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long skippedTo;
     private byte[] initial = {};
-    // The state had reached this index before it was emptied, and a read may have been promised as much.
+    // The applied index at which this node last dropped its replica. Reads are refused until the state reaches it
+    // again, because a read may already have been confirmed for that index.
     private long readableFrom;
     private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
@@ -72,10 +73,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile int sessions;
     private volatile boolean awaited;
     private volatile boolean appliedBulk;
-    // Cached, so that repeated status requests at the same index are cheap.
+    // The last computed digest, cached so that repeated status requests at the same index are cheap.
     private volatile Digest digest;
 
-    /** A fingerprint and the index that it belongs to. */
+    /** A hash of the state and the applied index at which it was computed. */
     public record Digest(long index, long value) {}
 
     public GroupStateMachine(String group, CommandHandler handler) {
@@ -95,12 +96,18 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         skippedTo = to.last().index();
     }
 
-    /** Returns whether a snapshot that was restored ahead of the replica covers an index. Applier only. */
+    /**
+     * Returns whether an index is already applied because a newer snapshot than requested was restored. Only the
+     * applier thread calls this.
+     */
     boolean covers(long index) {
         return index <= skippedTo;
     }
 
-    /** Returns how many of the entries a snapshot that was restored ahead of the replica covers. Applier only. */
+    /**
+     * Returns how many of the entries are already applied because a newer snapshot than requested was restored. Only
+     * the applier thread calls this.
+     */
     int covered(List<Entry> entries) {
         long first = entries.getFirst().index();
         return (int) Math.min(entries.size(), Math.max(0, skippedTo + 1 - first));
@@ -112,7 +119,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return handler;
     }
 
-    /** Whether this node keeps no state. */
+    /** Returns whether this replica is a witness, which keeps no state. */
     public boolean none() {
         return false;
     }
@@ -172,7 +179,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
     }
 
-    /** Sets what starts the span of an entry, or returns null for none; before the first entry. */
+    /**
+     * Sets the function that starts the tracing span of an entry, or returns null if the entry is not traced. Must be
+     * called before the first entry is applied.
+     */
     public void traceWith(Function<Entry, Tracer.@Nullable Span> starter) {
         spans = starter;
     }
@@ -223,24 +233,30 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         appliedBulk = state.hasAppliedBulk();
     }
 
-    /** Who the members are as of the entry that was applied last. Applier only. */
+    /** Returns the encoded membership as of the last applied entry. Only the applier thread calls this. */
     @Override
     public Payload members() {
         return members;
     }
 
-    /** Returns the mark for a snapshot of the current state. Applier only, after at least one entry. */
+    /**
+     * Returns the last entry and the membership that a snapshot of the current state would have. Applier only, after at
+     * least one entry.
+     */
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
     }
 
-    /** Why the state cannot be written; null if it can. */
+    /** Returns why the state cannot be saved in a snapshot, or null if it can. */
     @Nullable
     String unsavable() {
         return state.unsavable();
     }
 
-    /** Captures the state for writing in the background, or returns null if that is unsupported. Applier only. */
+    /**
+     * Captures the state for writing in the background, or returns null if that is unsupported. Only the applier thread
+     * calls this.
+     */
     @Nullable
     StateWriter freeze() {
         return GuardedWriter.capture(state::freeze, notices.environment());
@@ -309,7 +325,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         initial = out.toByteArray();
     }
 
-    /** Returns to the state before the first entry. Applier only. */
+    /** Resets the state to its value before the first entry. Only the applier thread calls this. */
     void empty() {
         lock.lockWrite();
         try {
@@ -350,8 +366,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     /**
      * Runs a query while nothing is applied, on the caller's thread.
      *
-     * @param nanos longest time to wait; only a command that does not end makes a reader wait for long
-     * @throws ReadTimeoutException if a command was being applied all the time
+     * @param nanos the maximum time to wait for the read lock
+     * @throws ReadTimeoutException if the applier held the lock for the whole time
      * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
@@ -388,7 +404,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return applied;
     }
 
-    /** Term of the entry that was applied last. */
+    /** Returns the term of the last applied entry. */
     public long term() {
         return term;
     }
@@ -416,7 +432,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * The fingerprint of the state, with its index; never waits for a running batch, but may be of an earlier index.
+     * Returns the hash of the state with its index. While a batch is being applied, returns an earlier hash instead of
+     * waiting.
      */
     public Digest digest() {
         Digest known = digest;
@@ -432,7 +449,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
     }
 
-    /** Turns on the comparison with other replicas; before the first entry. */
+    /** Enables divergence detection. Must be called before the first entry is applied. */
     public void compareWithPeers(DivergenceContext context) {
         detector = new DivergenceDetector(context, this);
     }
@@ -441,12 +458,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return detector;
     }
 
-    /** Whether this replica is compared with its peers. */
+    /** Returns whether this replica is compared with its peers. */
     public boolean isCompared() {
         return detector != null;
     }
 
-    /** Whether this state differs from the majority's and awaits its repair. */
+    /** Returns whether this state differs from the majority's and awaits its repair. */
     public boolean isDiverged() {
         return detector != null && detector.isQuarantined();
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("apply")
 public final class SnapshotScheduler {
-    /** Below this a log is not worth a snapshot, however small the state is. */
+    /** The minimum number of log bytes before the ratio of log size to snapshot size can trigger a snapshot. */
     private static final long RATIO_BYTES_MIN = 16L << 20;
     /** The maximum number of captured states that wait for the snapshot thread. Each may take megabytes. */
     private static final int UNDERWAY_MAX = 2;
@@ -97,7 +97,7 @@ public final class SnapshotScheduler {
     /** Deleted groups that have not been reported to the snapshot thread yet. */
     private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
-    /** Captured states for which the snapshot thread had no room; at most one for each group. */
+    /** The requested snapshots that did not fit into the snapshot thread's queue; at most one for each group. */
     private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
     /** Creates the scheduler of one applier. {@code logged} supplies the bytes that the shared log has written. */
@@ -143,7 +143,10 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** A repair has replaced the state, so a stored snapshot may be wrong: the next one is due as soon as possible. */
+    /**
+     * Makes a group's next snapshot due as soon as possible, because a divergence repair has replaced the state and the
+     * stored snapshot may be wrong.
+     */
     void force(int group) {
         Due due = groups.get(group);
         if (due != null) {
@@ -232,17 +235,17 @@ public final class SnapshotScheduler {
         of(group, state, now).reserved = reserved;
     }
 
-    /** Returns the progress of the latest snapshot of a reserved group. */
+    /** Returns the progress of a group's latest snapshot. {@link #reserve} must have been called for the group. */
     SnapshotProgress progress(int group) {
         return reserved(group).progress;
     }
 
-    /** Returns whether a repair has made the stored snapshot of a reserved group unreliable. */
+    /** Returns whether a group's stored snapshot predates a divergence repair, and so may be wrong. */
     boolean isForced(int group) {
         return reserved(group).forced;
     }
 
-    /** Starts a snapshot of a reserved group, however many other groups have one under way. */
+    /** Starts a snapshot that a caller has requested, regardless of the limit on concurrent snapshots. */
     void capture(int group, long now) {
         Due due = reserved(group);
         due.progress.failure = null;
@@ -253,12 +256,15 @@ public final class SnapshotScheduler {
         return Objects.requireNonNull(groups.get(group));
     }
 
-    /** Returns false if the snapshot thread has no room for an automatic snapshot. */
+    /**
+     * Passes a task to the snapshot thread. If its queue is full, keeps a requested snapshot for a retry and returns
+     * false for an automatic one.
+     */
     private boolean send(SnapshotTask task, Due due) {
         return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));
     }
 
-    /** The commands of all groups of this applier wait meanwhile. */
+    /** Starts a snapshot, and records how long that has blocked this applier. */
     private void takeTimed(int group, Due due, long now) {
         long began = applyProgress.beat();
         take(group, due, now);
@@ -295,7 +301,10 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** Writes a state that cannot be frozen. Returns null on failure. */
+    /**
+     * Writes a snapshot on the applier, for a state machine that cannot be saved in the background. Returns null on
+     * failure.
+     */
     private @Nullable SnapshotWriter written(int group, SnapshotMark mark, Due due) {
         SnapshotWriter writer;
         try {

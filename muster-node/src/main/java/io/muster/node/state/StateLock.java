@@ -32,7 +32,10 @@ final class StateLock {
         return lock.readLock().tryLock();
     }
 
-    /** Takes the read lock after a waiting applier, so that readers cannot keep it out. */
+    /**
+     * Acquires the read lock, or returns false after the timeout. A waiting applier goes first, so that readers cannot
+     * starve it.
+     */
     boolean lockRead(long nanos) throws InterruptedException {
         if (enter()) {
             return true;
@@ -56,7 +59,10 @@ final class StateLock {
         return false;
     }
 
-    /** Unlike {@code tryLock()}, a timed attempt yields to a waiting writer. With no time, it joins no queue. */
+    /**
+     * Tries to acquire the read lock without queuing. Unlike {@code tryLock()}, an attempt with a zero timeout yields
+     * to a waiting writer.
+     */
     private boolean enter() throws InterruptedException {
         return lock.readLock().tryLock(0, TimeUnit.NANOSECONDS);
     }

@@ -37,7 +37,7 @@ final class BackupChunks {
         return keys.isEmpty() ? packed : Objects.requireNonNull(crypt(Cipher.ENCRYPT_MODE, keys.getFirst(), packed));
     }
 
-    /** Returns null if the bytes are not the next chunk. */
+    /** Decrypts and decompresses the next chunk. Returns null if it is damaged or no key matches. */
     byte @Nullable [] decode(byte[] encoded, int length) {
         number++;
         byte[] packed = keys.isEmpty() ? encoded : decrypt(encoded);
@@ -79,7 +79,7 @@ final class BackupChunks {
         return new Encoder(out);
     }
 
-    /** Cuts one snapshot into chunks, and writes each behind its length. */
+    /** A stream that splits one snapshot into chunks, and writes each with a length prefix. */
     final class Encoder extends OutputStream {
         private final DataOutputStream out;
         private final ByteBuffer chunk = ByteBuffer.allocate(BYTES);
@@ -114,7 +114,7 @@ final class BackupChunks {
             written += Integer.BYTES + encoded.length;
         }
 
-        /** Writes the last chunk, and returns the size of all. */
+        /** Writes the last chunk, and returns the total number of bytes written. */
         long finish() throws IOException {
             if (chunk.position() > 0) {
                 emit();

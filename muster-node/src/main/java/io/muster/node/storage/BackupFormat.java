@@ -92,7 +92,10 @@ public final class BackupFormat {
         return read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {});
     }
 
-    /** With null for the keys, the snapshots of an encrypted backup are skipped. */
+    /**
+     * Reads and verifies a backup, and passes its snapshots to the sink. If {@code keys} is null, the snapshots of an
+     * encrypted backup are skipped.
+     */
     static Backup read(InputStream source, OutputStream copy, @Nullable BackupKeys keys, Sink sink) {
         CopyingStream copying = new CopyingStream(source, copy);
         MessageDigest sha = sha256();
@@ -123,7 +126,10 @@ public final class BackupFormat {
         }
     }
 
-    /** Reads past a chunk that cannot be decoded, because only the checksum tells damage from a wrong key. */
+    /**
+     * Reads all snapshots and returns whether every chunk was decoded. It continues after a failure, because only the
+     * final checksum distinguishes damage from a wrong key.
+     */
     private static boolean readSnapshots(DataInputStream in, BackupManifest manifest, BackupKeys keys, Sink sink)
             throws IOException {
         BackupChunks chunks = manifest.chunks(keys);

@@ -14,7 +14,7 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The keys of encrypted backups. The first one encrypts, and each one decrypts. */
+/** The keys of encrypted backups. The first key encrypts new backups; all keys are tried for decryption. */
 public final class BackupKeys {
     static final BackupKeys NONE = new BackupKeys(List.of());
     static final String KEY = StorageKeys.BACKUP_KEY_FILE.name();
@@ -31,7 +31,7 @@ public final class BackupKeys {
         return config.get(StorageKeys.BACKUP_KEY_FILE).map(BackupKeys::read).orElse(NONE);
     }
 
-    /** Reads a file with one key on each line. No message contains a key. */
+    /** Reads a file with one key on each line. Error messages never quote a key. */
     public static BackupKeys read(Path file) {
         if (!Files.isRegularFile(file)) {
             // The name may be a key that was given in place of its file.

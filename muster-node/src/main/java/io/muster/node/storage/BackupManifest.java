@@ -30,7 +30,10 @@ record BackupManifest(
     private static final int SALT_BYTES = 32;
     private static final String INVALID = "its manifest is invalid";
 
-    /** Uses format 1 where possible, which older releases can restore. */
+    /**
+     * Creates the manifest of a new backup. It uses format 1 if the options allow, because older releases can restore
+     * that.
+     */
     static BackupManifest of(Instant time, MusterConfig.Node node, List<Backup.Part> parts, BackupOptions options) {
         return new BackupManifest(
                 options.isPlain() ? 1 : 2,

@@ -48,7 +48,7 @@ final class CustomLogCheck {
         return bases;
     }
 
-    /** Shows every entry, group by group. */
+    /** Passes a description of every log entry to the consumer, group by group. */
     void dump(Consumer<? super DataDirectory.Entry> each) {
         for (int group : log.groups()) {
             read(

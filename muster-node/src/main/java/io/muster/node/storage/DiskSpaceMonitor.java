@@ -17,7 +17,10 @@ import java.util.Locale;
  */
 public final class DiskSpaceMonitor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** A full disk stops the log, so it is the disk below the log that counts if there are several. */
+    /**
+     * The subdirectory whose disk is monitored. If the data spans several disks, the log's disk matters, because writes
+     * stop when it is full.
+     */
     private static final String DIRECTORY = "log";
     /** The warning clears this many percentage points above the watermark, so that it does not flap. */
     private static final int CLEAR = 1;

@@ -54,9 +54,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForcedRecovery {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** The disk may be almost full, and little is written; still enough for 16,000 groups. */
+    /**
+     * The segment size during a recovery. It is small because the disk may be almost full, but suffices for 16,000
+     * groups.
+     */
     private static final int SEGMENT_BYTES = 4 << 20;
-    /** The terms between two recovery numbers: more than the lost majority can have been ahead. */
+    /** The step by which a recovery raises the term. It exceeds any lead that the lost majority can have had. */
     private static final long TERMS = 1L << 20;
 
     private final LogDevice device;

@@ -30,7 +30,7 @@ public final class GroupIds {
 
     private GroupIds() {}
 
-    /** Id of each name, in the same order. */
+    /** Returns the group id for each name, in the order of the names. */
     public static Map<String, Integer> of(Collection<String> names) {
         Map<String, Integer> ids = new LinkedHashMap<>();
         Map<Integer, String> taken = new HashMap<>();
@@ -64,13 +64,13 @@ public final class GroupIds {
         return name.startsWith("muster-shard-");
     }
 
-    /** Returns whether a group may live on some nodes only. */
+    /** Returns whether a group is a shard that is replicated on selected nodes only. */
     public static boolean isPlaced(String name, MusterConfig config) {
         return isShard(name) && config.get(ClusterKeys.PLACEMENT_ENABLED);
     }
 
     /**
-     * Returns the ids of the placed shards.
+     * Returns the ids of the shards that are replicated on selected nodes only.
      *
      * @throws DeploymentRejectedException if no other group lists the members of the cluster
      */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All initial members write the same entry without communication.
  *
  * @param groups ids of the groups of the application
- * @param placed those of them that may live on some nodes only, and so say nothing about the members of the cluster
+ * @param placed the ids of the groups that are replicated on selected nodes only, whose members therefore differ from
+ *     the cluster's
  */
 record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups, Set<Integer> placed) {
     InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups) {

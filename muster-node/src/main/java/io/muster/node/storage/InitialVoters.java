@@ -65,7 +65,7 @@ public record InitialVoters(Map<Long, String> ids) {
         return !config.peers().discovered() && config.peers().list().stream().allMatch(peer -> peer.id() != null);
     }
 
-    /** The voters of a group that exists already. */
+    /** Returns the current voters of an existing group. */
     static InitialVoters of(Membership group) {
         Map<Long, String> ids = new TreeMap<>();
         for (Membership.Member member : group.members()) {
@@ -84,7 +84,7 @@ public record InitialVoters(Map<Long, String> ids) {
         return Membership.of(members);
     }
 
-    /** The first entry of every log: who may vote. */
+    /** Returns the first entry of every log, which is the configuration with these voters. */
     Entry first() {
         return new Entry(1, 1, EntryKind.CONFIG, membership().encode());
     }

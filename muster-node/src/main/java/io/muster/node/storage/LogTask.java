@@ -56,7 +56,10 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** A change that uses the log directly. It is repeated while the disk is full. */
+    /**
+     * An arbitrary modification that runs on the log thread, outside a write batch. It is retried while the disk is
+     * full.
+     */
     public static final class Change extends LogTask {
         final Runnable change;
         /** Runs when the change is durable. */

@@ -49,7 +49,7 @@ public final class LogWriter implements Duty {
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
     private boolean unproven;
-    // The log's free space, and when a batch that waits for space was last tried.
+    // The last reported state of the log's free space.
     private LogSpace room = LogSpace.AMPLE;
     private long triedAt;
     private long segments;
@@ -64,7 +64,7 @@ public final class LogWriter implements Duty {
         this(log, loop, onSegment, onSpaceChange, Runnable::run);
     }
 
-    /** Takes over a log, and runs each fsync of a batch through a timer. */
+    /** Creates a writer that owns the log. {@code timer} runs and measures each fsync. */
     public LogWriter(
             LogStore log,
             Mailbox<LoopEvent> loop,

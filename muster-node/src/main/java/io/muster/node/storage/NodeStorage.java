@@ -70,7 +70,7 @@ public record NodeStorage(
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** The cluster that this node belongs to already, {@link ClusterId#UNKNOWN} if to none. */
+    /** Returns the cluster id stored in the data directory, or {@link ClusterId#UNKNOWN} if there is none. */
     public static ClusterId cluster(MusterConfig config, NodeEnvironment environment, Storage storage) {
         Path directory = config.storage().dataDirectory();
         if (directory == null) {
@@ -115,7 +115,10 @@ public record NodeStorage(
         return open(config, origin, groups, Set.of(), environment, storage);
     }
 
-    /** Opens the data directory of a node on which some of the groups are {@code placed} shards. */
+    /**
+     * Opens the data directory of a node. {@code placed} holds the ids of the shards that are replicated on selected
+     * nodes only.
+     */
     public static NodeStorage open(
             MusterConfig config,
             Origin origin,
@@ -199,7 +202,8 @@ public record NodeStorage(
     }
 
     /**
-     * Checks all stored groups except retired ones, even those that start later: repair is possible only at startup.
+     * Checks that each stored group, unless it is retired, has a snapshot that reaches the start of its log. Groups
+     * that start later are checked too, because repair is possible only at startup.
      */
     private void requireIntact(Collection<Integer> groups, List<String> retired) {
         TreeSet<Integer> all = new TreeSet<>(groups);
@@ -316,7 +320,10 @@ public record NodeStorage(
         return metadata.arrives() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
     }
 
-    /** Marks the snapshots as custom. Called after validation, so that a misconfigured storage leaves no marker. */
+    /**
+     * Creates the marker file which records that a custom storage holds the snapshots. Called after validation, so that
+     * a misconfigured storage leaves no marker.
+     */
     private static void noteElsewhere(LogDevice device) {
         if (!device.exists(ELSEWHERE)) {
             device.create(ELSEWHERE, 0).close();

@@ -254,7 +254,10 @@ public final class OfflineDataDirectory implements DataDirectory {
         return findings;
     }
 
-    /** By the same rule as at start: an intact snapshot must reach to where the log begins. */
+    /**
+     * Adds findings for damaged or missing snapshots. As at startup, an intact snapshot must reach the start of the
+     * log.
+     */
     private static void inspectSnapshots(SnapshotStore snapshots, Map<Integer, Long> bases, List<Finding> findings) {
         boolean lost = any(findings, Meaning.LOST);
         Set<Integer> groups = new TreeSet<>(bases.keySet());
@@ -305,7 +308,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                 move(spare, aside.get(), device);
                 device.forceDirectory(SNAPSHOTS);
             }
-            // after an earlier repair the node still waits for its data
+            // The node may still be quarantined from an earlier repair.
             boolean quarantined =
                     NodeMetadataFile.peek(device).map(NodeMetadata::quarantined).orElse(false);
             return new Repair(findings, quarantined, aside);

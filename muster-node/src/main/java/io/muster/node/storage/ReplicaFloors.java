@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The file {@code placement.state}: what a node must remember of the shards whose log it has dropped or never had.
+ * Stores in {@code placement.state} the term, the vote and a voting restriction for each shard whose log this node has
+ * dropped or never had.
  *
  * <p>Such a replica is refilled from the start of the log, so for a while it holds old configurations in which this
- * node votes. Its floor tells those from the configuration that admits it again. The term and vote are stored too,
- * because a crash may separate the removal of a log from the record that restores them.
+ * node votes. Its <em>floor</em> is the log index up to which configurations give it no vote. The term and vote are
+ * stored because a crash may occur between the removal of a log and the record that restores them.
  *
  * <pre>
  * magic "MUSTERPL" | version u32 = 1 | count u32 | count times: group u32, term u64, vote u64, floor u64 | crc32c u32
@@ -32,7 +33,10 @@ import java.util.TreeMap;
  * <p>The starting thread uses an instance, and from then on the log thread.
  */
 public final class ReplicaFloors {
-    /** The floor of a group whose log this node has always kept. */
+    /**
+     * The result of {@link #floor} for a group whose log this node has never dropped, so that its vote is not
+     * restricted.
+     */
     public static final long NONE = -1;
 
     private static final String NAME = "placement.state";
@@ -69,9 +73,10 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Reads the file at a start, and gives each group that a crash has left out of the log its term and vote back.
+     * Reads the file at startup, and restores the term and vote of each group whose removal from the log was
+     * interrupted by a crash.
      *
-     * @param emptyLog whether the log is new, so that the file describes another one
+     * @param emptyLog whether the log is new, in which case the file is obsolete and is deleted
      */
     static ReplicaFloors recover(LogDevice device, LogStore log, boolean emptyLog) {
         if (emptyLog && device.exists(NAME)) {
@@ -132,15 +137,18 @@ public final class ReplicaFloors {
         return List.of(new Write.SaveHardState(group, 0, new HardState(row.term, row.vote, 0)));
     }
 
-    /** Returns the index after which a configuration of a group may give this node a vote, or {@link #NONE}. */
+    /**
+     * Returns the log index up to which a group's configurations give this node no vote, because it has since dropped
+     * the log; or {@link #NONE}.
+     */
     public long floor(int group) {
         Row row = rows.get(group);
         return row == null ? NONE : row.floor;
     }
 
     /**
-     * Refuses a start without placement if replicas are missing. On a node that has joined or lost its data, records
-     * that an earlier directory may have held the shards.
+     * Refuses to start if shard placement is disabled although this node lacks replicas. On a node that has joined or
+     * lost its data, also restricts its vote in the shards, because an earlier data directory may have held them.
      *
      * @param found the node's metadata on disk
      * @param next its metadata from this start on
@@ -174,9 +182,9 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Empties the log of a group and keeps its term and vote. The caller must force the log. Repeatable.
+     * Empties the log of a group and keeps its term and vote. The caller must sync the log. Idempotent.
      *
-     * @param without a committed entry at which this node is no member of the group
+     * @param without a committed entry as of which this node is not a member of the group
      * @return false if the disk has no space for the file, in which case the log is unchanged
      */
     public boolean drop(LogStore log, int group, EntryId without) {

@@ -267,7 +267,10 @@ public final class StagedBackup {
         }
     }
 
-    /** Only the manifest has the names of these groups; later starts know just their ids. */
+    /**
+     * Warns about groups in the backup that the application lacks. Only the manifest has their names; later starts know
+     * just their ids.
+     */
     private static void warnOfUnused(Backup backup, Collection<Integer> groups) {
         boolean creates = groups.contains(GroupIds.idOf(GroupIds.CATALOG_NAME));
         List<String> unused = backup.groups().stream()

@@ -70,7 +70,10 @@ public final class CommandCompatibility {
                 id);
     }
 
-    /** This refusal is retried until the deadline, because the member may just be starting. */
+    /**
+     * Returns the refusal of a bulk write because a member has never connected, so its release is unknown. The write is
+     * retried until its deadline, because the member may be starting.
+     */
     static MusterException unmet(String member, @Nullable CommandId id) {
         return new NotReadyException(
                 Phase.RUNNING,
@@ -79,7 +82,10 @@ public final class CommandCompatibility {
                 id);
     }
 
-    /** Returns whether a refusal comes from this check. It may last long, so the call must not block later ones. */
+    /**
+     * Returns whether a refusal says that a member's release lacks the command. Such a call fails at once, because the
+     * upgrade may take long and retries would block later calls.
+     */
     static boolean says(MusterException refusal) {
         return refusal instanceof NotReadyException && refusal.getMessage().contains(WHY);
     }

@@ -48,7 +48,7 @@ public final class ProposalBatcher {
 
     private long syncingSince;
     private volatile boolean collects;
-    // Proposals in token order, which is the order in which the replica answers.
+    // The callers whose proposals the replica has not accepted or refused yet, in the order in which it answers.
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
     // Appended proposals in index order.
     private final ArrayDeque<Accepted> accepted = new ArrayDeque<>();
@@ -89,7 +89,7 @@ public final class ProposalBatcher {
         return batchBytes + closedBytes;
     }
 
-    /** Requests a pause, which replaces the previous one. A time in the past ends it. */
+    /** Holds back proposals until a monotonic time, replacing any earlier pause. A time in the past ends the pause. */
     public void pauseUntil(long nanos) {
         pauseRequested = true;
         pauseEnd = nanos;
@@ -101,7 +101,10 @@ public final class ProposalBatcher {
         paused = pauseRequested && leads;
     }
 
-    /** Gives the batch to the replica, unless the disk has been syncing only since this tick. */
+    /**
+     * Passes the batch to the replica. While the previous append is being synced, the batch stays open until the next
+     * tick at most.
+     */
     public void flush(boolean syncing, long tick) {
         if (!syncing || !collects) {
             syncingSince = tick;
@@ -116,8 +119,9 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Returns whether the loop will wake when the disk has synced; on any thread. A caller asks after it has left its
-     * write, and the loop looks for writes after it has changed the answer, so one of them sees the other.
+     * Returns whether an fsync is in progress whose completion will wake the event loop, so that a new write need not.
+     * Thread-safe. No wake-up is lost: a caller reads the flag after queuing its write, and the loop checks the queue
+     * after changing the flag.
      */
     public boolean collects() {
         return collects;
@@ -146,9 +150,9 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Finds who waits for committed entries.
+     * Removes and returns the waiting caller of each committed entry, with null for an entry that has none.
      *
-     * @param lost told about those whose entry was overwritten by another one
+     * @param lost receives the callers whose entry was overwritten by another leader
      */
     public @Nullable Waiter[] taken(List<Entry> entries, Consumer<Waiter> lost) {
         @Nullable Waiter[] waiters = new @Nullable Waiter[entries.size()];
@@ -173,7 +177,7 @@ public final class ProposalBatcher {
         }
     }
 
-    /** Entries that were appended here and are not applied yet. */
+    /** Returns the number of this node's proposals that have not been passed to the applier yet. */
     public int waiting() {
         return accepted.size() + asked.size();
     }

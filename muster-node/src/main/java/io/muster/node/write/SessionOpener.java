@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 @ConfinedTo("loop")
 public final class SessionOpener {
     private static final long HOLD_NANOS = Duration.ofSeconds(60).toNanos();
-    /** A session cannot have more unresolved sequence numbers than this. */
+    /** The maximum number of ids reserved for retries. A session cannot have more unanswered sequence numbers. */
     private static final int HELD_MAX = NodeSession.WINDOW;
 
     private static final long FOR_EVER = Long.MAX_VALUE / 4;
@@ -52,7 +52,7 @@ public final class SessionOpener {
         this.environment = environment;
     }
 
-    /** Whether a command may be sent; if not, its session is being opened. */
+    /** Returns whether a command's session is ready for it to be sent, and starts to open the session if it is new. */
     boolean ready(WriteCall call, WriteRouter calls, long now) {
         NodeSession session = call.session;
         if (session == null) {
@@ -76,7 +76,7 @@ public final class SessionOpener {
         return new WriteCall(group, options, new CallFuture<>(environment), null);
     }
 
-    /** The call has opened its session. */
+    /** Marks a session as open, after the call that opens it has been applied. */
     void opened(WriteCall call) {
         NodeSession session = call.session;
         if (session != null && session.state == NodeSession.State.OPENING) {

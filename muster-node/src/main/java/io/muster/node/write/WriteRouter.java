@@ -61,10 +61,10 @@ public final class WriteRouter {
     private final List<WriteCall> outstanding = new ArrayList<>();
     private final TreeMap<Long, WriteCall> waiting = new TreeMap<>();
     private final Map<Long, WriteCall> remote = new HashMap<>();
-    // The forwarded call that opens the session, and when it was sent.
+    // The forwarded call that opens this node's session, or null.
     private @Nullable WriteCall opening;
     private long openingSentAt;
-    // The last storage failure that a leader reported, and the order of the newest call at that time.
+    // The last storage failure that a leader reported, or null.
     private @Nullable StorageException storageFailure;
     private long storageFailureOrder;
 
@@ -192,7 +192,7 @@ public final class WriteRouter {
         wake(now);
     }
 
-    /** Retries the waiting calls if the bulk lane to the leader has connected. */
+    /** Retries the waiting calls if the peer that has connected is the leader. */
     public void callsConnected(long peer, long now) {
         if (peer == leader) {
             wake(now);
@@ -220,7 +220,7 @@ public final class WriteRouter {
         }
     }
 
-    /** This attempt was not appended and never will be. */
+    /** Retries or fails a call whose attempt the local replica has refused without appending it. */
     public void refused(WriteCall call, Refusal refusal, long now) {
         refused(call, RefusalMapper.of(refusal, call.id, node::nameOf, election), now);
     }
@@ -304,7 +304,7 @@ public final class WriteRouter {
         fail(call, new IdempotencyConflictException(call.key == null ? "" : call.key, call.id), now);
     }
 
-    /** The leader's answer to a forwarded call. */
+    /** Handles the leader's reply to a forwarded call. */
     public void reply(Call.Reply reply, long now) {
         WriteCall call = remote.remove(reply.token());
         if (call == null) {
@@ -367,7 +367,7 @@ public final class WriteRouter {
         retry(now);
     }
 
-    /** Ends all commands as their deadlines would. */
+    /** Fails all pending commands as if their deadlines had passed. */
     public void expireAll(long now) {
         for (WriteCall call : List.copyOf(outstanding)) {
             if (!call.settled() && call.kind == EntryKind.COMMAND) {
@@ -415,7 +415,7 @@ public final class WriteRouter {
         return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
     }
 
-    /** Tries everything again now. */
+    /** Makes all waiting calls due for a retry in this loop iteration. */
     private void wake(long now) {
         woken = true;
         for (WriteCall call : waiting.values()) {
@@ -472,7 +472,7 @@ public final class WriteRouter {
         }
     }
 
-    /** Ends all calls: no attempt will follow. */
+    /** Fails all pending calls. {@code definite} creates the failure for those that cannot be in any log. */
     public void close(Function<@Nullable CommandId, MusterException> definite) {
         for (WriteCall call : outstanding) {
             call.fail(call.ambiguous || call.underway ? outcomeNow(call) : definite.apply(call.id));

@@ -84,7 +84,7 @@ class ForcedRecoveryCrashTest {
                 .goOn(Storage.STANDARD, NOWHERE);
     }
 
-    /** Whether the node is the only voter; it must hold all entries in any case. */
+    /** Returns whether the node is the only voter; it must hold all entries in any case. */
     private static boolean isAlone(NodeStorage storage, int group) {
         Restored held = storage.restored(group);
         assertEquals(
