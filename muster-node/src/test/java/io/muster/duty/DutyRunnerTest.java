@@ -63,7 +63,7 @@ class DutyRunnerTest {
     private final DutyRunner runner = new DutyRunner(clerk, clerk.signal, failure::complete);
 
     @Test
-    void wakesForWorkAndStopsWhileItSleeps() throws Exception {
+    void idleRunnerWakesForWorkAndCanBeStopped() throws Exception {
         runner.start();
         for (int i = 0; i < 1_000; i++) {
             CompletableFuture<String> done = new CompletableFuture<>();
@@ -133,7 +133,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void theOwnerRefusesOtherThreads() throws Exception {
+    void confinementCheckThrowsOnAnotherThread() throws Exception {
         Owner owner = new Owner("loop");
         owner.check();
         owner.claim();

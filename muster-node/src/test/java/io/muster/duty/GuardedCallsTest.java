@@ -23,7 +23,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void aLateCallFailsAndItsThreadIsFreed() throws InterruptedException {
+    void callThatExceedsItsTimeoutFailsAndFreesItsThread() throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         GuardedCalls calls = new GuardedCalls("test", Duration.ofMillis(50), task -> {
             task.run();
@@ -35,7 +35,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void hangingCallsOfOneSubjectAreBounded() {
+    void hungCallsWithTheSameKeyUseABoundedNumberOfThreads() {
         GuardedCalls calls = new GuardedCalls("test", Duration.ofSeconds(20), Runnable::run);
         CompletableFuture<String> answer = new CompletableFuture<>();
         List<CompletableFuture<String>> hanging =

@@ -55,7 +55,7 @@ class MailboxTest {
     }
 
     @Test
-    void aQuietOfferDoesNotWakeTheConsumerUntilSignaled() {
+    void itemAddedWithoutASignalDoesNotWakeTheConsumer() {
         int[] woken = new int[1];
         signal.wakeBy(() -> woken[0]++);
         Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, signal);

@@ -246,7 +246,7 @@ final class BackupTest {
     }
 
     @Test
-    void aRestoreNamesTheGroupsThatTheApplicationLacksAndStartsItsNewOnes() {
+    void restoreWarnsOfUnknownGroupsAndStartsGroupsMissingFromTheBackup() {
         MusterNode source = start(alone("source").group("former", new Bank()));
         source.administration().createGroup("tenant", "bank", TIMEOUT);
         transfer(source, "default", 1);
@@ -299,7 +299,10 @@ final class BackupTest {
         awaitReason(empty, "MUSTER-0323");
     }
 
-    /** On a busy machine a peer may answer too late for a refusal. The node must then wait, and not restore. */
+    /**
+     * Starts a node repeatedly until a peer's answer makes the start fail. On a busy machine the answer may come too
+     * late; the node must then wait instead of restoring.
+     */
     private void startUntilAnswered(int number) {
         for (int attempt = 0; attempt < 10; attempt++) {
             try (MusterNode waiting = member("new", number).start()) {
@@ -313,7 +316,7 @@ final class BackupTest {
         Await.until(text, () -> String.valueOf(node.glance("default").reason()).contains(text));
     }
 
-    /** Asserts that one cluster of three has the transfer of the backup. */
+    /** Asserts that the three nodes form one cluster whose state contains the money transfer from the backup. */
     private void assertRestored() {
         Await.until("all have a cluster", () -> nodes.stream()
                 .allMatch(node -> node.glance("default").ready()));
@@ -404,7 +407,7 @@ final class BackupTest {
     }
 
     @Test
-    void anInterruptedRestoreOfAConfiguredBackupIsNeverTakenForData() throws IOException {
+    void partlyRestoredConfiguredBackupIsNotMistakenForCompleteData() throws IOException {
         Path file = Files.write(directory.resolve("backup"), backupOfOneTransfer());
         Storage failing = new Storage() {
             @Override
@@ -420,7 +423,7 @@ final class BackupTest {
     }
 
     @Test
-    void nodesThatAreToldToJoinWaitForTheRestoredOne() {
+    void nodesConfiguredToJoinWaitForTheRestoredNode() {
         restore("new1", backupOfOneTransfer());
         for (int number = 3; number > 0; number--) {
             start(member("new", number).property("muster.bootstrap.join", "true"));
@@ -459,7 +462,7 @@ final class BackupTest {
     }
 
     @Test
-    void aGroupWithoutSnapshotsIsNamedBeforeAnyByteIsWritten() {
+    void backupOfAnUnsavableGroupFailsBeforeWritingAndNamesTheGroup() {
         MusterNode node = start(alone("source").handler("raw", (command, context) -> command));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertFails(BackupException.Reason.REFUSED, "group 'raw'", () -> node.administration()

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("deep")
 class CallsEndTest extends WithCluster {
-    /** Longer than any test, so that no call can complete merely by timing out. */
+    /** A timeout longer than any test, so that no call can complete merely by timing out. */
     private static final Duration LONG = Duration.ofMinutes(10);
 
     private static CompletableFuture<CommandResult> submit(Cluster.Member node, String line) {
@@ -108,7 +108,7 @@ class CallsEndTest extends WithCluster {
         CompletableFuture<CommandResult> deadly = submit(node, "die");
         List<CompletableFuture<?>> calls = pending(node, 20);
         failures(List.of(deadly)).forEach(e -> assertEquals(Outcome.UNKNOWN, e.outcome()));
-        // a read may have come before that command
+        // A read may have completed before that command.
         assertTrue(failures(calls).size() >= 20);
         assertEquals(List.of("before"), node.journal().lines());
     }

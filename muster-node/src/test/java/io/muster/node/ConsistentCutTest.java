@@ -7,19 +7,19 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rule that keeps a backup consistent when a leader does not pause. */
+/** Tests the rule that keeps a backup consistent when a leader does not pause writes. */
 class ConsistentCutTest {
     private final Iterator<List<Long>> rounds = List.of(
                     List.of(4L, 7L), List.of(5L, 7L), List.of(5L, 8L), List.of(5L, 8L), List.of(6L, 8L))
             .iterator();
 
     @Test
-    void theCutIsTheFirstRoundThatTheNextOneConfirms() {
+    void commitIndexesAreChosenWhenTwoConsecutiveReadsAgree() {
         assertEquals(List.of(5L, 8L), ConsistentCut.stableIndexes(rounds::next, () -> false));
     }
 
     @Test
-    void anUnconfirmedRoundIsNeverUsed() {
+    void commitIndexesThatStillChangeAtTheDeadlineAreNotUsed() {
         assertThrows(BackupCall.RetryException.class, () -> ConsistentCut.stableIndexes(rounds::next, () -> true));
     }
 }

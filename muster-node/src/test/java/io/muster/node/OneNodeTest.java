@@ -104,7 +104,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void theSameKeyIsAppliedOnceAndRefusedForAnotherCommand() {
+    void idempotencyKeyDeduplicatesItsCommandAndRejectsADifferentOne() {
         Cluster.Member node = cluster.start(0);
         WriteOptions options = WriteOptions.of(Cluster.TIMEOUT).withIdempotencyKey("pay-1");
         assertEquals(1, node.write("pay", options));
@@ -126,7 +126,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aCommandAboveTheLimitIsRejectedBeforeAnythingHappens() {
+    void oversizedCommandIsRejectedWithoutEffect() {
         Cluster.Member node = cluster.with("muster.limits.command-size", "1KiB").start(0);
         node.write("x".repeat(1024));
         CommandRejectedException rejected =
@@ -193,13 +193,13 @@ class OneNodeTest extends WithCluster {
         assertThrows(NotReadyException.class, () -> node.write("y"));
         assertThrows(MusterException.class, node::read);
         assertThrows(NotReadyException.class, node::local);
-        // port and directory are free again
+        // The port and the directory are free again.
         Cluster.Member again = cluster.start(0);
         assertEquals(List.of("x"), again.read());
     }
 
     @Test
-    void aLockedDirectoryStopsTheStartAndNamesTheKey() {
+    void lockedDataDirectoryFailsStartupAndNamesTheConfigurationKey() {
         cluster.start(0);
         Cluster second = Cluster.of(directory, 1);
         DeploymentRejectedException rejected = assertThrows(DeploymentRejectedException.class, () -> second.start(0));
@@ -207,7 +207,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aDirectoryThatCannotBeMadeStopsTheStartAndIsNamed() throws IOException {
+    void uncreatableDataDirectoryFailsStartupWithItsPath() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Cluster wrong = Cluster.of(file, 1);
         DeploymentRejectedException rejected = assertThrows(DeploymentRejectedException.class, () -> wrong.start(0));
@@ -217,7 +217,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void aDirectoryOfAnotherNodeStopsTheStart() {
+    void dataDirectoryOfAnotherNodeFailsStartup() {
         cluster.start(0);
         cluster.stop(0);
         Cluster other = Cluster.of(directory, 1).with("muster.node.id", "other");

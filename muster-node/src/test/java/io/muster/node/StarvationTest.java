@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Muster's own work while user code occupies every carrier of virtual threads. */
+/** Tests that Muster's internal work continues while user code occupies every carrier of virtual threads. */
 @Isolated
 @SuppressWarnings("try") // the carriers only have to be busy
 class StarvationTest {
@@ -71,7 +71,7 @@ class StarvationTest {
     }
 
     @Test
-    void completionsNoticesAndRequestsOfMusterNeedNoCarrier() throws Exception {
+    void internalCallbacksRunWhileAllCarrierThreadsAreBusy() throws Exception {
         group.write(1L, TIMEOUT);
         CompletableFuture<Object> noticed = new CompletableFuture<>();
         try (BusyCarriers busy = new BusyCarriers()) {
@@ -118,7 +118,7 @@ class StarvationTest {
     }
 
     @Test
-    void aBackupNeedsNoCarrier() throws Exception {
+    void backupCompletesWhileAllCarrierThreadsAreBusy() throws Exception {
         group.write(1L, TIMEOUT);
         node.group("second").write(1L, TIMEOUT);
         try (BusyCarriers busy = new BusyCarriers()) {
@@ -130,7 +130,7 @@ class StarvationTest {
     }
 
     @Test
-    void lendingASnapshotNeedsNoCarrier() throws Exception {
+    void snapshotForARemoteBackupIsServedWhileAllCarrierThreadsAreBusy() throws Exception {
         group.write(1L, TIMEOUT);
         int id = node.administration()
                 .backup(OutputStream.nullOutputStream(), TIMEOUT)
@@ -160,7 +160,7 @@ class StarvationTest {
     }
 
     @Test
-    void aThousandRepeatersShareFewPlatformThreadsAndNeverOverlap() throws Exception {
+    void aThousandPeriodicTasksShareFewThreadsAndNoneRunsConcurrentlyWithItself() throws Exception {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
         AtomicInteger overlaps = new AtomicInteger();
         CountDownLatch ended = new CountDownLatch(1000);

@@ -101,7 +101,7 @@ final class TelemetryTest extends WithCluster {
     }
 
     @Test
-    void addedMetricsAreCheckedAndAFailingExporterStopsNothing() throws Exception {
+    void customMetricsAreValidatedAndAFailingExporterDoesNotAffectTheNode() throws Exception {
         cluster = Cluster.started(directory, 1);
         RunningNode node = cluster.get(0).node();
         Telemetry telemetry = node.telemetry();

@@ -54,7 +54,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void aCallThatMustNotBeForwardedNamesTheLeader() {
+    void writeWithoutForwardingFailsOnAFollowerAndNamesTheLeader() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
         Await.until("the follower knows", () -> follower.status().leaderId() != null);
@@ -220,7 +220,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void theStatusKnowsTheMembersOnEveryNode() {
+    void statusListsAllMembersOnEveryNode() {
         Cluster.Member leader = cluster.leader();
         leader.write("x");
         cluster.converge();
@@ -347,7 +347,7 @@ class ThreeNodesTest extends WithCluster {
             }
         }
         cluster.converge();
-        // a busy machine may elect meanwhile, and every new leader appends one entry of its own
+        // A busy machine may cause elections, and every new leader appends one entry.
         elections = leader.status().term() - elections;
         long appended = leader.status().lastIndex() - before;
         assertTrue(appended <= elections, appended + " entries came with " + elections + " elections");

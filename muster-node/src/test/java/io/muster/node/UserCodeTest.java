@@ -102,7 +102,7 @@ class UserCodeTest {
     }
 
     @Test
-    void callsThatDoNotWaitStillWork() {
+    void queryMayMakeLocalReadsAndAsyncWrites() {
         CompletableFuture<Long> later = group.read(
                 Consistency.LINEARIZABLE,
                 TIMEOUT,

@@ -67,7 +67,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void gaugesAndExportersThatThrowErrorsCostOnlyTheirValues() {
+    void errorFromAGaugeOrExporterLosesOnlyThatMetricValue() {
         node.telemetry().gauge("broken", () -> {
             throw planted();
         });
@@ -95,7 +95,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void theErrorOfARequestHandlerIsAnswered() {
+    void errorFromARequestHandlerIsReturnedToTheSender() {
         assertRunning();
         node.requests().serve("broken", body -> {
             throw planted();
@@ -106,7 +106,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void anErrorWhileSavingCostsOnlyTheSnapshot() {
+    void errorWhileSavingFailsTheSnapshotButNotTheNode() {
         assertRunning();
         echo.broken = true;
         assertThrows(MusterException.class, () -> node.administration().snapshot("default", TIMEOUT));

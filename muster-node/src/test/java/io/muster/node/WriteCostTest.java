@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 /** Counts what a write costs on three nodes. No bound depends on the speed of the machine. */
 class WriteCostTest extends WithCluster {
     private static final int BURST = 4_000;
-    /** For all three nodes together, with the test's handler, and without the optimizing compiler. */
+    /**
+     * The allocation limit per write, for all three nodes together. It includes the test's handler and does not rely on
+     * the optimizing compiler.
+     */
     private static final int BYTES_MAX = 5_500;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -47,7 +50,7 @@ class WriteCostTest extends WithCluster {
             @Override
             public void force() {
                 disks.join();
-                // The periodic note of the commit index is no cost of a write.
+                // The periodic write of the commit index does not count as the cost of a write.
                 syncs.addAndGet(appended ? 1 : 0);
                 appended = false;
                 super.force();

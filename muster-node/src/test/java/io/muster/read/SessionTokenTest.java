@@ -28,7 +28,7 @@ class SessionTokenTest {
         }
     }
 
-    /** Every later version must read it. */
+    /** Later releases must be able to parse this token text. */
     @Test
     void theTextFormatIsStable() {
         SessionToken token = new SessionToken(CLUSTER, "default", 42);
@@ -97,7 +97,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void positionsOfTwoClustersDoNotMix() {
+    void sessionRejectsATokenOfAnotherCluster() {
         ClientSession session = ClientSession.begin();
         session.saw(new SessionToken(CLUSTER, "default", 7));
         String other = new SessionToken(new UUID(1, 1), "default", 99).text();

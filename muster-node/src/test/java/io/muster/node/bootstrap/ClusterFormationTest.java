@@ -25,7 +25,7 @@ class ClusterFormationTest extends WithCluster {
     private static final WriteOptions SHORT = WriteOptions.of(Duration.ofMillis(400));
 
     @Test
-    void bareAddressesFormAClusterOnlyWhenAllHaveAnswered() {
+    void peersWithoutIdsFormAClusterOnlyWhenAllHaveAnswered() {
         cluster = Cluster.of(directory, 3).bare();
         Cluster.Member first = cluster.start(0);
         cluster.start(1);
@@ -93,7 +93,7 @@ class ClusterFormationTest extends WithCluster {
     void aLaterEditOfThePeersChangesNoVoters() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
-        // the first entry has ids only; the addresses follow when the leader has met all members
+        // The first entry has only ids; the leader adds the addresses after all members have connected.
         Await.until("the log of n1 has all addresses", () -> cluster.running().stream()
                 .anyMatch(this::hasToldAddresses));
         cluster.converge();

@@ -85,7 +85,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void aFileThatIsWrittenLaterFormsACluster() throws IOException {
+    void discoveryFileWrittenAfterStartupFormsACluster() throws IOException {
         Path file = directory.resolve("peers.txt");
         cluster = Cluster.of(directory, 3)
                 .with("muster.peers", "")

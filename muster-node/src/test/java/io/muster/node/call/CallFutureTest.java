@@ -25,7 +25,7 @@ class CallFutureTest {
     private final CallFuture<String> future = new CallFuture<>(NodeEnvironment.REAL);
 
     @Test
-    void theFirstOutcomeCounts() throws Exception {
+    void onlyTheFirstResultOrFailureIsKept() throws Exception {
         assertTrue(future.settle("one"));
         assertFalse(future.settle("two"));
         assertFalse(future.settleFailure(new IllegalStateException()));
@@ -36,7 +36,7 @@ class CallFutureTest {
     }
 
     @Test
-    void failuresArriveAsTheirCause() {
+    void failureIsTheCauseOfTheThrownException() {
         IllegalStateException failure = new IllegalStateException("planted");
         future.settleFailure(failure);
         assertSame(failure, assertThrows(ExecutionException.class, future::get).getCause());
@@ -71,7 +71,7 @@ class CallFutureTest {
     }
 
     @Test
-    void waitersThatGaveUpDoNotKeepOthersFromTheOutcome() throws Exception {
+    void abandonedWaitsDoNotPreventOtherWaitersFromCompleting() throws Exception {
         assertThrows(TimeoutException.class, () -> future.get(1, TimeUnit.MILLISECONDS));
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, future::get);
@@ -82,7 +82,7 @@ class CallFutureTest {
     }
 
     @Test
-    void joinKeepsAnInterruptForLater() {
+    void joinPreservesTheInterruptFlag() {
         Thread.currentThread().interrupt();
         Thread.ofVirtual().start(() -> future.settle("value"));
         assertEquals("value", future.join());
@@ -101,7 +101,7 @@ class CallFutureTest {
                 try {
                     mine.get();
                 } catch (InterruptedException | ExecutionException | CancellationException e) {
-                    // it has ended, which is all that counts here
+                    // The test only requires that the wait has ended.
                 }
             });
             Await.until(

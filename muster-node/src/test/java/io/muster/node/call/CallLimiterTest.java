@@ -100,7 +100,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void theDeadlineEndsTheWait() {
+    void waitForCapacityEndsAtTheDeadline() {
         CallLimiter limiter = limiter(1, 100);
         assertNull(limiter.enter(10, ID));
         assertInstanceOf(OverloadedException.class, limiter.enter(10, ID, System.nanoTime() + 1_000_000));
@@ -109,7 +109,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void anInterruptEndsTheWaitAndIsNotForgotten() throws InterruptedException {
+    void interruptEndsTheWaitForCapacityAndKeepsTheInterruptFlag() throws InterruptedException {
         CallLimiter limiter = limiter(1, 100);
         assertNull(limiter.enter(10, ID));
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();

@@ -33,7 +33,7 @@ class GroupLifetimeTest {
 
     /** The call may be in a log, so a definite failure would be wrong. */
     @Test
-    void aCallThatTheLoopHasTakenIsLeftToIt() {
+    void deletionDoesNotFailACallThatTheEventLoopAlreadyProcesses() {
         WriteCall call = call();
         call.order = 1;
         lifetime.end();
@@ -43,7 +43,7 @@ class GroupLifetimeTest {
 
     /** A thousand groups with 64 MiB each would exhaust the heap. */
     @Test
-    void groupsShareTheMemoryForTheNewestEntries() {
+    void entryCacheBudgetIsDividedAmongTheGroups() {
         long budget = 400L << 20;
         assertEquals(64L << 20, GroupFactory.share(64 << 20, budget, 1));
         assertEquals(40L << 20, GroupFactory.share(64 << 20, budget, 10));

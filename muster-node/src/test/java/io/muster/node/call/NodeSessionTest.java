@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class NodeSessionTest {
     private final NodeSession session = new NodeSession(7);
 
-    /** Allocates enough numbers for the floor to pass all earlier ones. */
+    /** Allocates enough sequence numbers that all earlier ones can be acknowledged. */
     private void drawNewer() {
         for (int i = 0; i < NodeSession.KEPT; i++) {
             session.draw();
@@ -21,7 +21,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void theFloorStopsAtTheLowestNumberWithoutAnAnswer() {
+    void acknowledgementStopsAtTheLowestUnansweredSequenceNumber() {
         assertEquals(1, session.draw());
         assertEquals(2, session.draw());
         assertEquals(3, session.draw());
@@ -35,7 +35,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aLateSecondAnswerNeverCountsForAnotherNumber() {
+    void duplicateAnswerDoesNotAcknowledgeAnotherSequenceNumber() {
         for (int i = 1; i <= NodeSession.WINDOW; i++) {
             assertEquals(i, session.draw());
             session.resolve(i);
@@ -93,7 +93,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void onlyAnAllocatedNumberCanBeClaimedAndOnlyOnce() {
+    void sequenceNumberCanBeClaimedOnlyAfterAllocationAndOnlyOnce() {
         assertFalse(session.claim(1));
         session.draw();
         assertTrue(session.claim(1));
@@ -105,7 +105,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void lateAnswerDoesNotResolveANewerNumberInTheSameSlot() {
+    void lateAnswerDoesNotAffectANewerSequenceNumberInTheSameRingSlot() {
         for (int i = 1; i <= NodeSession.WINDOW; i++) {
             session.draw();
             session.resolve(i);

@@ -91,7 +91,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void membersArePickedByTheLabelsThatTheyHaveNow() throws Exception {
+    void memberConditionsMatchTheCurrentLabels() throws Exception {
         cluster.with("muster.node.labels", "zone-a,disk=ssd");
         Cluster.Member first = cluster.start(0);
         cluster.with("muster.node.labels", "zone-b");

@@ -99,7 +99,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void withoutALeaseTheQuorumDecides() {
+    void leaseReadWithoutALeaseFallsBackToTheQuorum() {
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
         lease(200, 0);
         groupContext.now = 200 * MILLI;
@@ -115,7 +115,7 @@ class GroupReadsTest {
         List<Long> times = new ArrayList<>();
         reads.read(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
             times.add(groupContext.now);
-            // the thread sleeps, and another leader may have committed something meanwhile
+            // Simulates a pause of this thread, during which another leader may have committed entries.
             groupContext.now = Math.max(groupContext.now, 200 * MILLI);
             return 0;
         });

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** All levels on real nodes; what must not happen under faults is shown by the simulator. */
+/** Tests every consistency level on real nodes. The simulator covers reads under faults. */
 class ReadLevelsTest extends WithCluster {
     private static final Duration SHORT = Duration.ofMillis(300);
 
@@ -41,7 +41,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void everyMemberAnswersAtEveryLevel() {
+    void everyMemberServesReadsAtEveryConsistencyLevel() {
         cluster.leader().write("x");
         ClientSession session = ClientSession.begin();
         for (Cluster.Member member : cluster.running()) {
@@ -69,7 +69,7 @@ class ReadLevelsTest extends WithCluster {
                     .size()));
         }
         assertEquals(20_000, metric(leader, "muster_read_total{consistency=\"lease\"}"));
-        // on a busy machine the loop may come too late to renew it
+        // On a busy machine the event loop may renew the lease too late.
         long rounds = metric(leader, "muster_read_lease_fallback_total");
         assertTrue(rounds >= 1 && rounds < 2_000, rounds + " of 20000 reads asked the quorum");
     }
@@ -107,7 +107,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void aMemberThatIsCutOffSaysThatItIsStale() {
+    void readOnAnIsolatedMemberFailsAsStale() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member alone = cluster.others(leader).get(0);
         ClientSession client = ClientSession.begin();

@@ -15,7 +15,7 @@ class ReadinessTest extends WithCluster {
     @ParameterizedTest
     @CsvSource({"member, true", "quorum, false", "caught-up, false"})
     @Tag("deep")
-    void readinessWithoutAQuorumDependsOnTheConfiguredStandard(String standard, boolean ready) {
+    void readinessWithoutAQuorumDependsOnTheReadinessSetting(String standard, boolean ready) {
         cluster = Cluster.of(directory, 3).with("muster.health.readiness", standard);
         cluster.startFirst(3);
         cluster.leader().write("x");
@@ -23,7 +23,7 @@ class ReadinessTest extends WithCluster {
         cluster.stop(1);
         cluster.stop(2);
         Cluster.Member last = cluster.get(0);
-        // longer than a leader may be silent
+        // Waits longer than the timeout for contact with the leader.
         Await.until(
                 "the others are gone",
                 () -> last.status().members().stream()

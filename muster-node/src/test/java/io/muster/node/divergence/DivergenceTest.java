@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DivergenceTest {
     record Add(String key, String padding) {}
 
-    /** The bias stands for anything that differs between processes. */
+    /** A map of counters whose bias simulates a nondeterministic difference between processes. */
     static class Counters implements StateMachine<Add, Integer> {
         final Map<String, Integer> counts = new TreeMap<>();
         transient volatile int bias;
@@ -43,7 +43,7 @@ class DivergenceTest {
         }
     }
 
-    /** The next release. */
+    /** The next release of {@link Counters}, with an added field. */
     static final class CountersWithANote extends Counters {
         String note = "added";
     }
@@ -122,7 +122,7 @@ class DivergenceTest {
     }
 
     @Test
-    void theMinorityNamesTheFirstDifferentResultAndReinstallsTheMajoritysState() {
+    void divergedReplicaReportsTheFirstDifferentResultAndCopiesTheMajoritysState() {
         startAll();
         // More than one chunk.
         for (int i = 0; i < 4; i++) {
@@ -153,7 +153,7 @@ class DivergenceTest {
     }
 
     @Test
-    void aDivergedLeaderWhoseResultsShowNothingIsRepairedUnderWrites() {
+    void leaderWithEqualResultsButDifferentStateIsRepairedUnderLoad() {
         startAll();
         add("a");
         converged();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AnswerRunnerTest {
     @Test
-    void aBatchSharesAThreadButNoInterrupt() {
+    void batchedCompletionsShareAThreadWithoutInheritingInterrupts() {
         Queue<Runnable> started = new ArrayDeque<>();
         AnswerRunner runner = new AnswerRunner(started::add);
         List<Boolean> interrupted = new ArrayList<>();
@@ -35,7 +35,7 @@ class AnswerRunnerTest {
     }
 
     @Test
-    void answersThatBlockDelayNoOther() throws InterruptedException {
+    void blockedCompletionDoesNotDelayOtherCompletions() throws InterruptedException {
         AnswerRunner runner = new AnswerRunner(Thread::startVirtualThread);
         CountDownLatch begun = new CountDownLatch(2_000);
         CompletableFuture<Boolean> end = new CompletableFuture<>();

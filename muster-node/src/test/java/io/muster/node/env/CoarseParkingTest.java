@@ -25,7 +25,7 @@ class CoarseParkingTest {
             new CoarseParking(2_000_000, task -> sweepers.add(Thread.startVirtualThread(task)));
 
     @Test
-    void aParkEndsByItselfAndTheSweeperEndsAfterIt() throws InterruptedException {
+    void timedParkExpiresAndTheTimeoutThreadThenExits() throws InterruptedException {
         for (int i = 1; i <= 2; i++) {
             assertTrue(Thread.startVirtualThread(() -> parking.park(this, 30_000_000))
                     .join(PATIENCE));
@@ -42,7 +42,7 @@ class CoarseParkingTest {
     }
 
     @Test
-    void aWaitForAFutureEndsByItsValueByTimeOrByAnInterruptAndLeavesNoStage() throws Exception {
+    void getEndsOnCompletionTimeoutOrInterruptWithoutLeakingDependentStages() throws Exception {
         CompletableFuture<String> future = new CompletableFuture<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<String> late = threads.submit(() -> parking.get(future, 20_000_000));

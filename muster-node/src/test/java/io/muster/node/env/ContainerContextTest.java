@@ -12,7 +12,7 @@ final class ContainerContextTest {
     private final AtomicInteger runs = new AtomicInteger();
 
     @Test
-    void aPlainProgramHasNoContext() {
+    void contextIsEmptyOutsideAnApplicationServer() {
         assertSame(ContainerContext.NONE, ContainerContext.capture());
     }
 

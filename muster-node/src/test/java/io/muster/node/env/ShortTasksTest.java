@@ -24,7 +24,7 @@ class ShortTasksTest {
     });
 
     @Test
-    void tasksWithoutAThreadRunOnceThereIsOne() {
+    void taskWhoseThreadFailedToStartRunsOnRetry() {
         tasks.run("a", () -> ran.add("a"));
         tasks.run("b", () -> ran.add("b"));
         tasks.retry();

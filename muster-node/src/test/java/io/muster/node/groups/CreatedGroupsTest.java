@@ -40,14 +40,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Groups that come and go while the cluster runs. */
+/** Tests groups that are created and deleted while the cluster runs. */
 @Tag("deep")
 class CreatedGroupsTest extends WithCluster {
     private static final String TENANT = "tenant-7";
     /** Id of the first group that is created. */
     private static final int FIRST = Integer.MIN_VALUE;
 
-    /** Adds up. */
+    /** A state machine that sums its commands. */
     static final class Sum implements StateMachine<Integer, Long> {
         private long sum;
 
@@ -62,7 +62,7 @@ class CreatedGroupsTest extends WithCluster {
         }
     }
 
-    /** Another kind. */
+    /** A second kind of state machine, which keeps the last command. */
     static final class Last implements StateMachine<String, String> {
         private String last = "";
 
@@ -149,7 +149,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Otherwise the old group's token would block the client's reads forever. */
     @Test
-    void aClientThatHasSeenTheOldGroupReadsTheNewOne() {
+    void sessionOfADeletedGroupCanReadTheRecreatedGroup() {
         start(1, 1);
         ClientSession client = ClientSession.begin();
         Group old = create(0).in(client);
@@ -186,7 +186,7 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(Set.of(1, 2), logs.getFirst().groups());
     }
 
-    /** Groups that are created have ids from 80000000 on. */
+    /** Lists the snapshot files of a group. The ids of created groups start at hexadecimal 80000000. */
     private static Stream<String> files(Path snapshots, String group) {
         String[] names = snapshots.toFile().list();
         return names == null ? Stream.of() : Stream.of(names).filter(name -> name.startsWith(group));
@@ -207,7 +207,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void thereAreNoMoreGroupsThanAllowed() {
+    void createFailsAtTheConfiguredGroupLimit() {
         cluster = Cluster.of(directory, 1).with("muster.limits.groups", "2");
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         var administration = cluster.start(0).node().administration();
@@ -220,7 +220,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Each segment's header lists all groups, and overflowing it would halt the node. */
     @Test
-    void thereAreNoMoreGroupsThanTheLogTakes() {
+    void createFailsWhenALogSegmentCannotListMoreGroups() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.log.segment-size", "32KiB")
                 .with("muster.limits.command-size", "2KiB");
@@ -315,7 +315,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void groupDataIsDeletedOnlyAfterTheCatalogRecordsTheDeparture() {
+    void groupDataIsDeletedOnlyAfterTheCatalogRecordsThatTheNodeStoppedIt() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();
@@ -415,7 +415,7 @@ class CreatedGroupsTest extends WithCluster {
         start(3, 3);
         assertEquals(5, add(create(0), 5));
         for (int i = 0; i < 3; i++) {
-            // the one that is left must hold what the other two have acknowledged
+            // The surviving node must hold the entries that the other two have acknowledged.
             assertEquals(5, read(on(i)));
         }
         for (int i = 0; i < 3; i++) {

@@ -67,7 +67,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void aNameIsFreeOnlyWhenAMajorityHasLeftTheOldGroup() {
+    void nameIsReusableOnlyAfterAMajorityHasStoppedTheDeletedGroup() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         left(id, 2);
@@ -79,7 +79,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void theNextGroupOfANameHasAnotherId() {
+    void recreatedGroupGetsANewId() {
         int id = create("a").id();
         assertEquals(id, create("a").id(), "it is there already");
         order(new Delete(NAME, id));
@@ -116,9 +116,9 @@ class GroupCatalogTest {
         assertFalse(Objects.requireNonNull(catalog.groups().get(NAME)).deleted());
     }
 
-    /** Node 4 has taken the place of node 3 in the catalog, and the group may not have heard of it. */
+    /** Node 4 has replaced node 3 in the catalog, but the group's own configuration may not show that yet. */
     @Test
-    void theGroupsOwnVotersDecideWhenItHasEnded() {
+    void deletionWaitsForTheGroupsVotersRatherThanTheCatalogs() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 2, 4);
         order(new Delete(NAME, id));
@@ -131,7 +131,7 @@ class GroupCatalogTest {
 
     /** One of two voters is permanently lost, and cannot form a quorum alone. */
     @Test
-    void groupEndsWhenTheRemainingVotersCannotFormAQuorum() {
+    void deletionCompletesWhenTheRemainingVotersCannotFormAQuorum() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 3, 1, 3);
@@ -139,7 +139,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void theNewestConfigurationThatWasSeenCounts() {
+    void deletionUsesTheNewestReportedConfiguration() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 1, 1, 4, 5);
@@ -149,7 +149,7 @@ class GroupCatalogTest {
         assertFalse(catalog.groups().containsKey(NAME));
     }
 
-    /** Node 1 led until 2 was elected, and had begun a change that nobody else knows. */
+    /** Node 1 was the leader before node 2, and appended a configuration that no other node received. */
     @Test
     void uncommittedConfigurationOfAnOlderTermIsIgnored() {
         int id = create("a").id();
@@ -164,7 +164,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void aGroupThatHasLostItsMajorityForEverEndsWhenAllHaveLeft() {
+    void deletionOfAGroupWithoutAQuorumCompletesWhenAllCatalogVotersHaveStoppedIt() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 7, 8);
         order(new Delete(NAME, id));

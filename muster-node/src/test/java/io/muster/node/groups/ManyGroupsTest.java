@@ -24,7 +24,7 @@ class ManyGroupsTest extends WithCluster {
             .mapToObj(i -> "g" + i)
             .toList();
 
-    /** Writes the same into each group at once; each must answer with the number of lines that it has then. */
+    /** Writes one line to all groups concurrently, and asserts that each then has the given number of lines. */
     private static void writeToAll(Cluster.Member by, int lines) throws Exception {
         List<CompletableFuture<CommandResult>> writes = new ArrayList<>();
         for (String group : GROUPS) {
@@ -46,8 +46,9 @@ class ManyGroupsTest extends WithCluster {
     }
 
     @Test
-    void aThousandGroupsShareOneLogAndOutliveANode() throws Exception {
-        // The timing of production: on a busy machine, 3,000 replicas in one JVM miss that of the testing preset.
+    void aThousandGroupsShareOneLogAndSurviveTheLossOfANode() throws Exception {
+        // Uses production timeouts, because 3,000 replicas in one JVM miss those of the testing preset on a busy
+        // machine.
         cluster = Cluster.of(directory, 3)
                 .moreGroups(GROUPS)
                 .with("muster.election-timeout", "3s")

@@ -29,7 +29,7 @@ class TwoGroupsTest extends WithCluster {
         cluster = Cluster.of(directory, 4).initialVoters(3).twoGroups();
         cluster.startFirst(3);
         cluster.leader();
-        // two leaders, so that each has to do its part
+        // Gives the groups different leaders, so that both leaders must make the change.
         String other = cluster.others(cluster.leader()).get(0).id();
         cluster.get(0).node().administration().transfer(Cluster.SECOND, other, Cluster.TIMEOUT);
         write("one");

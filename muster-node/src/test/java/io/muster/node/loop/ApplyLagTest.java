@@ -26,7 +26,7 @@ class ApplyLagTest {
 
     /** Guards against: a node that is far behind repeatedly reports ready. */
     @Test
-    void aStateThatFallsEverFurtherBehindNeverLooksFresh() {
+    void reportedLagKeepsGrowingWhileApplyingIsSlowerThanCommitting() {
         // entry n is committed at time n, and applied at time 3n
         for (long now = 3; now < 30_000; now++) {
             long oldest = now / 3 + 1;

@@ -81,7 +81,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void severalChangesComeInOneStep() {
+    void promotionRemovalAndDemotionFormOneConfigurationChange() {
         assertEquals(
                 List.of(
                         change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false)),

@@ -54,7 +54,7 @@ class AdministrationTest extends WithCluster {
         Cluster.Member other = cluster.others(leader).get(1);
         long term = leader.leadingTerm();
         of(follower).transfer(Cluster.GROUP, other.id(), Cluster.TIMEOUT);
-        // the old leader may be the last to hear of it
+        // The old leader may be the last to learn of the new one.
         Await.until("the other one leads", () -> cluster.leader().equals(other));
         assertEquals(term + 1, other.leadingTerm(), "no timeout, no second election");
         of(follower).transfer(Cluster.GROUP, other.id(), Cluster.TIMEOUT);
@@ -79,7 +79,7 @@ class AdministrationTest extends WithCluster {
 
     /** The deadline may expire at any point. The failure is definite only before a request was sent. */
     @Test
-    void aFailureIsDefiniteOnlyIfNothingHappens() {
+    void changeThatFailsAsDefiniteNeverTakesEffect() {
         Cluster.Member third = cluster.others(leader).get(1);
         String id = third.id();
         String address = cluster.address(cluster.indexOf(third));
@@ -119,7 +119,7 @@ class AdministrationTest extends WithCluster {
     }
 
     @Test
-    void aMemberLosesItsVoteAndGetsItBack() {
+    void voterCanBeDemotedAndPromotedAgain() {
         String id = cluster.others(leader).get(1).id();
         BlockingQueue<ClusterEvent> events = new LinkedBlockingQueue<>();
         follower.node().listen(events::add);

@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** How the leader n1 readmits n2, which has a new data directory. */
+/** Tests how the leader n1 readmits n2, which has a new data directory. */
 class AutopilotTest extends AdmissionFixture {
     /** Returns the entry of n2, which has caught up, after the autopilot's changes. */
     private Membership.Member after(Standing standing, MemberInfo logged) {
         return after(standing, logged, 0, 0);
     }
 
-    /** Also sets how long the leader has known the configuration, and how long n2 has been silent. */
+    /**
+     * Returns the entry of n2 after the autopilot's changes, given how long the leader has known the configuration and
+     * how long n2 has been silent.
+     */
     private Membership.Member after(Standing standing, MemberInfo logged, long nanos, long silence) {
         Membership members =
                 THREE.with(List.of(new Change(N2, standing, logged.encode()))).settled();

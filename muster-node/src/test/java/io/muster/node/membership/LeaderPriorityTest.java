@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** When the leader n1 yields to a voter with a higher priority. */
+/** Tests when the leader n1 yields to a voter with a higher priority. */
 class LeaderPriorityTest {
     private static final long N2 = NodeKey.of("n2");
     private static final long N3 = NodeKey.of("n3");

@@ -75,7 +75,7 @@ class WitnessTest extends WithCluster {
                     NotReadyException.class,
                     () -> witness.node().group(Cluster.GROUP).read(level, Cluster.TIMEOUT, () -> 1));
         }
-        // a call from there goes to the leader as from any other node
+        // A witness forwards calls to the leader like any other node.
         assertEquals(2, witness.write("two"));
 
         MembershipException refused = assertThrows(MembershipException.class, () -> witness.node()

@@ -72,7 +72,7 @@ class AddressBookTest {
     }
 
     @Test
-    void aVoterThatAnswersElsewhereHasMoved() {
+    void addressIsUpdatedWhenAVoterAnswersAtANewOne() {
         book.lookedUp(List.of(bare("h9")));
         book.refresh(key -> false);
         book.identified(bare("h9"), hello("n2"));
@@ -122,7 +122,7 @@ class AddressBookTest {
     }
 
     @Test
-    void whereTheLogDisagreesWithTheConfigurationBothAreTried() {
+    void loggedAndConfiguredAddressesAreBothTriedIfTheyDiffer() {
         members(InitialVoters.of(List.of("n1", "n2"))
                 .membership()
                 .with(List.of(new Membership.Change(

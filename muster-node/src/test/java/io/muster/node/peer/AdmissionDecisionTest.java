@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AdmissionDecisionTest {
-    /** This node has met n2 with directory 5 at its start 3, in process 30. */
+    /** In every case this node has recorded n2 with directory id 5, start count 3 and incarnation 30. */
     @ParameterizedTest
     @CsvSource({
         // directory, starts, process, wish, directory in the committed log, decision

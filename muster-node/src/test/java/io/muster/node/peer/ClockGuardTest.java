@@ -57,7 +57,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void theHandshakeBoundsTheFirstEntryAndAWrongClockIsReportedOnce() {
+    void peerTimeFromTheHandshakeCapsTimestampsAndSkewIsLoggedOnce() {
         error = YEAR;
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
@@ -75,7 +75,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void aJumpWhileLeadingIsBoundedAtOnce() {
+    void timestampsAreCappedImmediatelyAfterTheLeadersClockJumps() {
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
         guard.note(3, now() - YEAR);
@@ -111,7 +111,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void aResponseThatWaitedOutAPauseIsIgnored() {
+    void clockResponseDelayedByAProcessPauseIsIgnored() {
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
         guard.note(3, now());

@@ -16,14 +16,14 @@ class LocalIdentityTest extends AdmissionFixture {
     }
 
     @Test
-    void aLogThatNamesAnotherDirectoryDoesNotPreventQuarantine() {
+    void rejectedNodeIsQuarantinedIfItsLogRecordsAnotherDataDirectory() {
         status = status(naming("n1", 7), 110, 0);
         admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
-    void aRollbackQuarantinesWhateverTheLogSays() {
+    void rolledBackDataDirectoryIsQuarantinedRegardlessOfTheLog() {
         status = status(naming("n1", 1), 110, 0);
         admission.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());

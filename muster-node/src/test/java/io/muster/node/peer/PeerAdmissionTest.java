@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** How n1 decides on the handshakes of its peers. */
+/** Tests how n1 accepts or rejects the handshakes of its peers. */
 class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void memberMayReconnectAndRestartWithTheSameDirectory() {
@@ -181,7 +181,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void aSecondProcessOfOneIdDoesNotTakeThePlaceOfTheFirst() {
+    void secondProcessWithTheSameNodeIdDoesNotReplaceTheFirst() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.DUPLICATE_ID, answer(n2(6, 1, 101, Wish.NOTHING), true));
         assertTrue(admission.claims().all().isEmpty());
@@ -361,7 +361,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void firstConfigurationCountsForAJoinedNodeOnlyOnceItIsResident() {
+    void joinedNodeIgnoresInitialConfigurationsUntilAllGroupsRecordItsDirectory() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();

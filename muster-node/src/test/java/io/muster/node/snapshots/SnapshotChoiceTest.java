@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node keeps its snapshots where an application wants them. */
+/** Tests nodes whose snapshots are kept in a custom store. */
 @Tag("deep")
 class SnapshotChoiceTest extends WithCluster {
     private static final String APART = "states";
@@ -94,7 +94,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void aStorageThatWasNamedByMistakeLeavesNoTrace() {
+    void failedStartWithTheWrongSnapshotStoreLeavesTheDataUsable() {
         List<String> lines = run(Storage.STANDARD);
         cluster.storage = new SnapshotsApart();
         assertThrows(StorageException.class, () -> cluster.start(0));

@@ -95,7 +95,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void searchRequestMatchesNoSnapshotInAnOlderRelease() {
+    void requestForTheNewestSnapshotMatchesNothingInAnOlderRelease() {
         Snapshots.take(other.store, 1, 100, BYTES);
         Call.SnapshotAsk ask = Call.SnapshotAsk.newest(1, 5, 100);
         assertEquals(new EntryId(100, 0), ask.last());
@@ -232,7 +232,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** Guards against: the snapshot thread spins. */
     @Test
-    void aGroupThatIsDeletedIsNotSearchedForAnyMore() {
+    void deletingAGroupEndsTheSearchForItsSnapshot() {
         Snapshots.take(other.store, 1, 200, BYTES);
         Snapshots.take(leader.store, 2, 100, 500);
         follower.offer(leader, 1, mark, other);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** A snapshot worker with its own disk and a record of its reports. */
 final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
-    /** A call on its way. */
+    /** A message in transit between two workers. */
     record Sent(long from, long to, Call call) {}
 
     final long key;
@@ -25,7 +25,7 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
     SnapshotStore store;
     SnapshotWorker snapshotWorker;
 
-    /** Starts on an empty disk. */
+    /** Creates a worker with an empty disk. */
     SnapshotWorkerNode(long key, Pace pace, Consumer<Sent> wire) {
         this.key = key;
         this.pace = pace;

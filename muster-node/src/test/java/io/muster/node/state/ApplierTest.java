@@ -96,7 +96,7 @@ class ApplierTest {
     }
 
     @Test
-    void aCaptureSavesTheStateAtItsIndexInTheMiddleOfABatch() {
+    void requestedSnapshotIsTakenAtItsIndexInTheMiddleOfABatch() {
         capture().at(3);
         apply(1, 5);
         applier.doWork(0);
@@ -107,7 +107,7 @@ class ApplierTest {
     }
 
     @Test
-    void aCaptureIsMissedIfTheStateHasPassedItsIndex() {
+    void snapshotRequestFailsIfLaterEntriesAreAlreadyApplied() {
         Capture capture = capture();
         apply(1, 5);
         applier.doWork(0);
@@ -117,7 +117,7 @@ class ApplierTest {
     }
 
     @Test
-    void aCaptureIsMissedIfTheLeadersSnapshotBringsItsIndex() throws IOException {
+    void snapshotRequestFailsIfItsIndexIsReachedByInstallingTheLeadersSnapshot() throws IOException {
         Capture capture = capture();
         capture.at(10);
         applier.tasks().offer(new ApplyTask.Restore(1, state, snapshot(10)));
@@ -126,7 +126,7 @@ class ApplierTest {
     }
 
     @Test
-    void aCaptureWithoutAnIndexLapses() {
+    void snapshotRequestThatNeverGetsAnIndexExpires() {
         Capture capture = capture();
         assertEquals(true, capture.ready().getNow(false));
         applier.doWork(Captures.LAPSE.toNanos());

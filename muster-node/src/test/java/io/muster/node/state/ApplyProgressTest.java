@@ -115,7 +115,7 @@ class ApplyProgressTest {
         return now - began;
     }
 
-    /** Applies a long log, and writes the state. */
+    /** Applies a long log, writes a snapshot, and returns its mark. */
     private SnapshotMark written() {
         List<Entry> log = commands();
         GroupStateMachine state = new GroupStateMachine("g", new Slow(0));

@@ -136,7 +136,7 @@ class SnapshotSchedulerTest {
     }
 
     @Test
-    void aLargeShardWaitsForALogOfHalfItsSize() {
+    void snapshotOfALargeShardWaitsUntilTheLogReachesHalfItsSize() {
         GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
         write(shard, 1_000);
         SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;

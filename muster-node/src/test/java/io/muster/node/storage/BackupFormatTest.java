@@ -93,7 +93,7 @@ class BackupFormatTest {
 
     @ParameterizedTest
     @CsvSource({"0,false", "3,false", "0,true", "9,true"})
-    void eachCombinationKeepsTheContent(int level, boolean encrypted) throws IOException {
+    void contentRoundTripsWithAndWithoutCompressionAndEncryption(int level, boolean encrypted) throws IOException {
         byte[] whole = Arrays.copyOf(CARD, 2 * BackupChunks.BYTES);
         byte[] random = new byte[BackupChunks.BYTES + 1];
         new SplittableRandom(1).nextBytes(random);
@@ -140,7 +140,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void anEditWithANewChecksumIsFound() throws Exception {
+    void tamperedEncryptedBackupIsRefusedDespiteARecomputedChecksum() throws Exception {
         byte[] intact = write(new BackupOptions("", 0, keys(KEY)), CARD, CARD);
         int end = intact.length - 32;
         int chunk = 4 + CARD.length + 16;

@@ -118,7 +118,10 @@ class DiskFullTest extends WithCluster {
         return java.util.Objects.requireNonNull(disks.get(directory.resolve("n" + (node + 1))));
     }
 
-    /** Writes until it is told that the disk is full; what was under way when the leader changed may end unknown. */
+    /**
+     * Writes until a write is refused because the disk is full. Writes in flight during a leader change may have an
+     * unknown outcome.
+     */
     private static CompletableFuture<StorageException> writeUntilRefused(
             Cluster.Member node, String name, List<String> written, List<String> unknown) {
         CompletableFuture<StorageException> refusal = new CompletableFuture<>();
@@ -233,7 +236,7 @@ class DiskFullTest extends WithCluster {
     }
 
     private boolean allKnowThatTheyAreFull() {
-        // in step, so that all come to their last segment together
+        // Keeps the replicas in step, so that all reach their last segment together.
         cluster.converge();
         return IntStream.range(0, 3).allMatch(i -> cluster.get(i).reason().startsWith("MUSTER-0201 "));
     }

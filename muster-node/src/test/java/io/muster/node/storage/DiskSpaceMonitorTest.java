@@ -74,7 +74,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void otherWarningsStay() {
+    void lowDiskWarningDoesNotReplaceOtherHealthWarnings() {
         health.warning("MUSTER-0606 one survivor");
         check(1);
         assertTrue(String.valueOf(health.warning()).startsWith("MUSTER-0606 one survivor. MUSTER-0205 only"));

@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The power fails while a new cluster is made, at every operation on the disk. */
+/** Simulates a power failure at each disk operation of a forced recovery. */
 class ForcedRecoveryCrashTest {
     private static final Path NOWHERE = Path.of("nowhere");
     private static final List<Integer> GROUPS = List.of(1, 7);
@@ -60,7 +60,7 @@ class ForcedRecoveryCrashTest {
         return NodeStorage.open(config, initialVoters, GROUPS, on(device), Storage.STANDARD);
     }
 
-    /** Data of a node whose last entries were never known to be committed. */
+    /** Returns the disk of a node whose last entries were not known to be committed. */
     private CrashDevice used() {
         CrashDevice device = new CrashDevice();
         NodeStorage storage = start(device);
@@ -84,7 +84,7 @@ class ForcedRecoveryCrashTest {
                 .goOn(Storage.STANDARD, NOWHERE);
     }
 
-    /** Returns whether the node is the only voter; it must hold all entries in any case. */
+    /** Asserts that the node holds all entries, and returns whether it is the only voter. */
     private static boolean isAlone(NodeStorage storage, int group) {
         Restored held = storage.restored(group);
         assertEquals(
@@ -127,7 +127,10 @@ class ForcedRecoveryCrashTest {
         assertNotEquals(0, refused);
     }
 
-    /** Returns false if the node refuses to start from the device. */
+    /**
+     * Asserts that the device holds either the old or the new cluster. Returns false if the node refuses to start from
+     * it.
+     */
     private boolean assertOldOrNewOrRefused(CrashDevice device) {
         NodeStorage storage;
         try {

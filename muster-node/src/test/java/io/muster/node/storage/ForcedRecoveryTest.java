@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two of three nodes are lost for ever, and the third one goes on. */
+/** Tests the recovery from one node after the other two are permanently lost. */
 @Tag("deep")
 public class ForcedRecoveryTest extends WithCluster {
     private static final int LINES = 20;
     public static final String YES = "n1 goes on alone";
 
-    /** All have stopped after some writes; the first node is the one that will be left. */
+    /** Writes some lines, stops all nodes, and returns the lines. The first node will be the survivor. */
     private List<String> stopAll() {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < LINES; i++) {

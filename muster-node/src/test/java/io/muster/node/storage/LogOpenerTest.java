@@ -96,7 +96,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void aLogWithoutItsIdentityIsRefused() {
+    void customLogWithoutAnIdentityFileIsRefused() {
         MemoryLog voted = new MemoryLog();
         voted.write(List.of(new Write.SaveHardState(1, 1, new HardState(3, 7, 0))));
         String message = refused(new CustomLog(voted));
@@ -105,7 +105,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void anEmptyLogDoesNotReplaceTheSegmentsOfANode() {
+    void emptyCustomLogIsRefusedIfBuiltInSegmentsExist() {
         open(Storage.STANDARD).close();
         String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("holds the segments of a log"), message);

@@ -31,7 +31,7 @@ class NodeStorageTest {
     @TempDir
     Path directory;
 
-    /** A disk on which the identity can be opened a few times, and then no more. */
+    /** A disk on which opening the identity file fails after a number of successes. */
     private static final class Failing implements LogDevice {
         private final LogDevice device;
         private int opens;
@@ -87,7 +87,7 @@ class NodeStorageTest {
         NodeStorage.Origin joins = NodeStorage.Origin.joining(new ClusterId(1, 2));
         NodeStorage first = NodeStorage.open(config, joins, List.of(1, 2), NodeEnvironment.REAL, Storage.STANDARD);
         Payload members = InitialVoters.of(List.of("n1", "n7")).first().payload();
-        // the leader of the first group was faster
+        // The leader of the first group has already sent its first entry.
         first.log().write(List.of(new Write.Append(1, 2, List.of(new Entry(1, 1, EntryKind.CONFIG, members)))));
         first.log().force();
         first.close();

@@ -37,7 +37,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an operator does with the data directory of a node that does not start. */
+/** Tests the verification and repair of a stopped node's data directory. */
 @Tag("deep")
 class OfflineDataDirectoryTest extends WithCluster {
     private static final int FIRST_BATCHES = 4096;
@@ -79,7 +79,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         return sums;
     }
 
-    /** Verifies, and makes sure that nothing changes by that. */
+    /** Verifies a data directory, and asserts that the verification changes no file. */
     private static List<Finding> verify(Path data) {
         Map<String, Long> before = sums(data);
         List<Finding> findings = DataDirectory.at(data).verify();
@@ -96,7 +96,7 @@ class OfflineDataDirectoryTest extends WithCluster {
                 () -> meaning + " " + file + " at " + offset + " is not among " + findings);
     }
 
-    /** Three nodes, the first of which has stopped. */
+    /** Starts three nodes, stops the first, and returns its data directory. */
     private Path stoppedNode(boolean repairsItself) {
         cluster = Cluster.of(directory, 3).with("muster.autopilot.repair", Boolean.toString(repairsItself));
         cluster.startFirst(3);
@@ -169,7 +169,10 @@ class OfflineDataDirectoryTest extends WithCluster {
         }
     }
 
-    /** The start trusts the footer of that segment; the replay reads it and stops, and the next start reads it too. */
+    /**
+     * The first start trusts the damaged segment's footer. The replay then finds the damage and halts the node, and the
+     * next start checks that segment.
+     */
     @Test
     void damageFoundDuringReplayIsRepairedAtTheNextStart() {
         cluster = Cluster.of(directory, 3)
@@ -414,7 +417,9 @@ class OfflineDataDirectoryTest extends WithCluster {
         assertEquals(List.of(), verify(cluster.data(0)));
     }
 
-    /** The start looks at the ends of a snapshot only, so the damage is found when the state is read back. */
+    /**
+     * Startup checks only the header and the trailer of a snapshot, so the damage is found when the state is loaded.
+     */
     @Test
     void snapshotDamagedInTheMiddleIsRepairedAtTheNextStart() throws IOException {
         cluster = Cluster.of(directory, 3)

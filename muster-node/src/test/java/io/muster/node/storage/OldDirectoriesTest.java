@@ -42,9 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data directories as earlier versions have left them, each in an archive that never changes: this version must find in
- * them what was written. When a format changes, {@code -Dmuster.directory=NAME} adds one of this version; one that
- * exists is never written again.
+ * Tests that this version reads the archived data directories of earlier versions. When a format changes, {@code
+ * -Dmuster.directory=NAME} adds an archive of this version. Existing archives are never rewritten.
  */
 class OldDirectoriesTest {
     private static final Path CORPUS = Path.of("src/test/resources/directories");
@@ -66,7 +65,7 @@ class OldDirectoriesTest {
         return Payload.wrap(content(seed, (int) (seed % 7) * 100));
     }
 
-    /** Entries of all kinds in turn. */
+    /** Returns entries for an index range, cycling through all entry kinds. */
     private static List<Entry> entries(long from, long to, long term) {
         List<Entry> entries = new ArrayList<>();
         for (long index = from; index <= to; index++) {

@@ -37,7 +37,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void termVoteAndFloorSurviveACrashInTheMiddleOfADrop() {
+    void termVoteAndVotingRestrictionSurviveACrashWhileAReplicaIsDropped() {
         fillAndDrop(new EntryId(9, 4));
         assertEquals(0, log.restored(SHARD).terms().lastIndex());
         log.forget(SHARD);
@@ -46,7 +46,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void aDropByALaterLeaderRaisesTheTerm() {
+    void droppingAReplicaAdoptsTheHigherTermOfTheLeaderThatRemovedIt() {
         fillAndDrop(new EntryId(9, 6));
         assertEquals(new HardState(6, 0, 0), log.restored(SHARD).hardState());
     }
@@ -64,7 +64,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void aNodeThatJoinsGetsAFloorForEveryShard() {
+    void joiningNodeGetsAVotingRestrictionForEveryShard() {
         NodeMetadata joiner = NodeMetadata.fresh(1, true);
         assertEquals(ReplicaFloors.NONE, ReplicaFloors.read(device).floor(SHARD));
         ReplicaFloors.read(device).check(log, Set.of(SHARD), joiner, joiner);

@@ -91,7 +91,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void eachWaiterIsFoundAtItsEntry() {
+    void committedEntriesAreMatchedToTheirWaitingCallers() {
         Waiter first = propose(1);
         Waiter second = propose(2);
         proposals.flush(false, 0);

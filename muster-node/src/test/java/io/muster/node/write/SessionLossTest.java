@@ -18,13 +18,13 @@ class SessionLossTest extends WithCluster {
         Cluster.Member quiet = cluster.others(leader).get(0);
         assertEquals(1, quiet.write("a"));
         int[] count = {1};
-        // log time moves with entries only, so the others have to write for the session to end
+        // Log time advances only with entries, so another node must write for the session to expire.
         Await.until("the session of the quiet node has expired", () -> {
             leader.write("tick");
             count[0]++;
             return sessions(leader) == 1;
         });
-        // with an id that was drawn before, as an interceptor does that keeps it for retries
+        // Uses an id allocated in advance, like an interceptor that keeps it for retries.
         CommandId drawn = quiet.node().group(Cluster.GROUP).newCommand();
         assertEquals(
                 count[0] + 1, quiet.write("b", WriteOptions.of(Cluster.TIMEOUT).withCommandId(drawn)));
