@@ -50,8 +50,7 @@ public final class NodeSession {
     // A ring buffer of sequence numbers, stored negative while in use and positive once answered. Only a newer number
     // may overwrite a slot, so a late duplicate cannot mark another call as answered. Its blocks are allocated on first
     // use, because a node may have many idle groups.
-    private final AtomicReferenceArray<@Nullable AtomicLongArray> places =
-            new AtomicReferenceArray<>(WINDOW / BLOCK);
+    private final AtomicReferenceArray<@Nullable AtomicLongArray> places = new AtomicReferenceArray<>(WINDOW / BLOCK);
 
     NodeSession(long id) {
         this.id = id;

@@ -7,9 +7,7 @@ import io.muster.GroupException;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
-import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
-import io.muster.apply.UnreadableStateException;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
@@ -26,8 +24,6 @@ import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import io.muster.spi.Tracer;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -50,6 +46,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final StateLock lock = new StateLock();
     private final String group;
     private final CommandHandler handler;
+    private final StateLoader loader;
     private final NoticeHub notices;
     // The notices that the commands of the current batch have published for subscribers. Applier only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
@@ -59,7 +56,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long skippedTo;
-    private byte[] initial = {};
     // The applied index at which this node last dropped its replica. Reads are refused until the state reaches it
     // again, because a read may already have been confirmed for that index.
     private long readableFrom;
@@ -87,6 +83,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.notices = notices;
         this.group = group;
         this.handler = handler;
+        this.loader = new StateLoader(group, handler);
         this.state = new ReplicatedState(group, handler);
         this.digest = new Digest(0, state.digest());
     }
@@ -285,7 +282,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         LockedSection section = LockedSection.enter();
         lock.lockWrite();
         try {
-            ReplicatedState restored = load(mark, in);
+            ReplicatedState restored = loader.load(mark, in);
             if (restored.applied() != mark.last().index()) {
                 throw new IllegalStateException("the snapshot of " + mark.last() + " of group " + group
                         + " holds the state after entry " + restored.applied());
@@ -316,22 +313,15 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Saves the handler's initial state for {@link #empty}. Call it before the first entry is applied. */
     public void rememberInitial() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            handler.save(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        initial = out.toByteArray();
+        loader.rememberInitial();
     }
 
     /** Resets the state to its value before the first entry. Only the applier thread calls this. */
     void empty() {
         lock.lockWrite();
         try {
-            handler.load(new ByteArrayInputStream(initial));
+            state = loader.loadInitial();
             readableFrom = Math.max(readableFrom, applied);
-            state = new ReplicatedState(group, handler);
             last = EntryId.ZERO;
             members = Payload.EMPTY;
             skippedTo = 0;
@@ -345,22 +335,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             lock.unlockWrite();
         }
         notices.reset(0);
-    }
-
-    /** Loads a snapshot. One that only a newer release can read halts the node, as an unknown command does. */
-    private ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
-        try {
-            return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);
-        } catch (UnreadableStateException e) {
-            if (e.getCause() instanceof SnapshotDamagedException damaged) {
-                // Corruption is not a version problem.
-                throw damaged;
-            }
-            String text = "this build cannot read the snapshot of group " + group + ": " + e.getMessage();
-            ApplyHaltedException halted = new ApplyHaltedException(mark.last().index(), text, null);
-            halted.initCause(e);
-            throw halted;
-        }
     }
 
     /**
@@ -483,7 +457,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         LockedSection section = LockedSection.enter();
         lock.lockWrite();
         try {
-            ReplicatedState repaired = load(mark(), snapshot);
+            ReplicatedState repaired = loader.load(mark(), snapshot);
             for (int from = 0, to; from < later.size(); from = to) {
                 to = endOfTurn(later, from);
                 later.subList(from, to).forEach(repaired::apply);

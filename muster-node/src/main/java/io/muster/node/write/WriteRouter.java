@@ -2,14 +2,12 @@ package io.muster.node.write;
 
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
-import io.muster.CommandTimeoutException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
 import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
-import io.muster.StorageException;
 import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalMapper;
@@ -50,6 +48,7 @@ public final class WriteRouter {
     private final LeaderPlacement placement;
     private final SessionOpener sessions;
     private final CommandCompatibility versions;
+    private final WriteFailures failures;
     private final Duration election;
 
     private long orders;
@@ -64,9 +63,6 @@ public final class WriteRouter {
     // The forwarded call that opens this node's session, or null.
     private @Nullable WriteCall opening;
     private long openingSentAt;
-    // The last storage failure that a leader reported, or null.
-    private @Nullable StorageException storageFailure;
-    private long storageFailureOrder;
 
     /**
      * Creates the router of one group.
@@ -87,6 +83,7 @@ public final class WriteRouter {
         this.placement = placement;
         this.sessions = sessions;
         this.versions = versions;
+        this.failures = new WriteFailures(node);
         this.tokens = seed;
         this.election = node.config().timing().electionTimeout();
     }
@@ -123,7 +120,7 @@ public final class WriteRouter {
             hold(call, 0);
         } else if (!call.forward) {
             call.refusal = new NotLeaderException(node.nameOf(leader), node.addressOf(leader), call.id);
-            fail(call, outcomeNow(call), now);
+            fail(call, failures.finalFailure(call), now);
         } else {
             send(call, now);
         }
@@ -228,17 +225,14 @@ public final class WriteRouter {
     private void refused(WriteCall call, MusterException refusal, long now) {
         call.underway = false;
         call.refusal = refusal;
-        if (refusal instanceof StorageException said) {
-            storageFailure = said;
-            storageFailureOrder = orders;
-        }
+        failures.onRefusal(refusal, orders);
         if (call.settled()) {
             return;
         }
         if (CommandCompatibility.says(refusal)
                 || refusal instanceof CommandRejectedException
                 || (refusal instanceof OverloadedException && failsFast(call))) {
-            fail(call, outcomeNow(call), now);
+            fail(call, failures.finalFailure(call), now);
         } else {
             long pause = Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS << Math.min(3, call.refusals++));
             hold(call, now + pause);
@@ -279,21 +273,15 @@ public final class WriteRouter {
         }
         if (call.kind == EntryKind.SESSION) {
             // The commands that wait for this session will get ids of a new one.
-            fail(call, expired(call), now);
+            fail(call, WriteFailures.sessionExpired(call), now);
             wake(now);
         } else if (call.ownId && !call.ambiguous) {
             sessions.rebind(call);
             hold(call, now);
             woken = true;
         } else {
-            fail(call, expired(call), now);
+            fail(call, WriteFailures.sessionExpired(call), now);
         }
-    }
-
-    private static SessionExpiredException expired(WriteCall call) {
-        return new SessionExpiredException(
-                "the session of this command id is gone: check whether the command took effect before you repeat it",
-                call.id);
     }
 
     private void stale(WriteCall call, String why, long now) {
@@ -352,7 +340,7 @@ public final class WriteRouter {
         for (int i = 0; i < outstanding.size(); i++) {
             WriteCall call = outstanding.get(i);
             if (!call.settled() && call.deadline - now <= 0) {
-                explain(call, ahead);
+                failures.explain(call, ahead);
                 expire(call, now);
             }
             if (!call.settled()) {
@@ -373,25 +361,6 @@ public final class WriteRouter {
             if (!call.settled() && call.kind == EntryKind.COMMAND) {
                 expire(call, now);
             }
-        }
-    }
-
-    /** Chooses the refusal that best explains an expired call, which need not be its last one. */
-    private void explain(WriteCall call, @Nullable MusterException ahead) {
-        if (call.refusal == null && ahead != null) {
-            // The refusal of the first waiting call also blocks those behind it.
-            call.refusal = RefusalMapper.again(ahead, "an earlier call waits: ", call.id, election);
-        }
-        boolean leaderless = call.refusal == null
-                || call.refusal instanceof NoQuorumException
-                || call.refusal instanceof NotLeaderException;
-        if (leaderless && storageFailure != null && call.order <= storageFailureOrder) {
-            // Full disks make the leadership rotate, so the missing leader is only a symptom.
-            call.refusal = RefusalMapper.again(
-                    storageFailure, "no leader was reached in the end, and before that: ", call.id, election);
-        } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
-            // Nodes that cannot store a vote elect no leader that could report the full disk.
-            call.refusal = RefusalMapper.again(own, "no leader was reached, and on this node: ", call.id, election);
         }
     }
 
@@ -448,20 +417,7 @@ public final class WriteRouter {
 
     private void expire(WriteCall call, long now) {
         remote.remove(call.token);
-        fail(call, outcomeNow(call), now);
-    }
-
-    /** Returns the failure of a call that gets no further attempt. */
-    private MusterException outcomeNow(WriteCall call) {
-        if (call.ambiguous || call.underway) {
-            String where = call.peer == 0 ? "" : " on " + node.nameOf(call.peer);
-            return new CommandTimeoutException(
-                    "the command may be in the log" + where + "; repeat it under the same id to learn more", call.id);
-        }
-        MusterException refusal = call.refusal;
-        return refusal != null
-                ? refusal
-                : new NoQuorumException("the session of this node could not be opened in time", election, call.id);
+        fail(call, failures.finalFailure(call), now);
     }
 
     private void fail(WriteCall call, MusterException failure, long now) {
@@ -475,7 +431,7 @@ public final class WriteRouter {
     /** Fails all pending calls. {@code definite} creates the failure for those that cannot be in any log. */
     public void close(Function<@Nullable CommandId, MusterException> definite) {
         for (WriteCall call : outstanding) {
-            call.fail(call.ambiguous || call.underway ? outcomeNow(call) : definite.apply(call.id));
+            call.fail(call.ambiguous || call.underway ? failures.finalFailure(call) : definite.apply(call.id));
         }
         outstanding.clear();
         waiting.clear();

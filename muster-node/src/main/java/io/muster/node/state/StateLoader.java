@@ -1,0 +1,59 @@
+package io.muster.node.state;
+
+import io.muster.ApplyHaltedException;
+import io.muster.apply.ApplyLimits;
+import io.muster.apply.ReplicatedState;
+import io.muster.apply.UnreadableStateException;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.spi.CommandHandler;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/** Loads a group's state from a snapshot or from its initial value. The caller must hold the write lock to load. */
+final class StateLoader {
+    private final String group;
+    private final CommandHandler handler;
+    private byte[] initial = {};
+
+    StateLoader(String group, CommandHandler handler) {
+        this.group = group;
+        this.handler = handler;
+    }
+
+    /** Saves the handler's current state as its initial value. */
+    void rememberInitial() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            handler.save(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        initial = out.toByteArray();
+    }
+
+    /** Resets the handler to its initial value, and returns a state in which no entry is applied. */
+    ReplicatedState loadInitial() throws IOException {
+        handler.load(new ByteArrayInputStream(initial));
+        return new ReplicatedState(group, handler);
+    }
+
+    /** Loads a snapshot. One that only a newer release can read halts the node, as an unknown command does. */
+    ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
+        try {
+            return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);
+        } catch (UnreadableStateException e) {
+            if (e.getCause() instanceof SnapshotDamagedException damaged) {
+                // Corruption is not a version problem.
+                throw damaged;
+            }
+            String text = "this build cannot read the snapshot of group " + group + ": " + e.getMessage();
+            ApplyHaltedException halted = new ApplyHaltedException(mark.last().index(), text, null);
+            halted.initCause(e);
+            throw halted;
+        }
+    }
+}

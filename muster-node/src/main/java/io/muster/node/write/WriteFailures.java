@@ -1,0 +1,75 @@
+package io.muster.node.write;
+
+import io.muster.CommandTimeoutException;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.NotLeaderException;
+import io.muster.SessionExpiredException;
+import io.muster.StorageException;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.WriteCall;
+import io.muster.node.peer.NodePorts;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the exception that tells a caller why its write failed, and whether it may still take effect. */
+@ConfinedTo("loop")
+final class WriteFailures {
+    private final NodePorts node;
+    private final Duration election;
+    // The last storage failure that a leader reported, or null.
+    private @Nullable StorageException storageFailure;
+    private long storageFailureOrder;
+
+    WriteFailures(NodePorts node) {
+        this.node = node;
+        this.election = node.config().timing().electionTimeout();
+    }
+
+    /** Remembers a storage failure as the likely cause for the calls up to the given {@link WriteCall#order}. */
+    void onRefusal(MusterException refusal, long newestOrder) {
+        if (refusal instanceof StorageException failure) {
+            storageFailure = failure;
+            storageFailureOrder = newestOrder;
+        }
+    }
+
+    /** Chooses the refusal that best explains an expired call, which need not be its last one. */
+    void explain(WriteCall call, @Nullable MusterException ahead) {
+        if (call.refusal == null && ahead != null) {
+            // The refusal of the first waiting call also blocks those behind it.
+            call.refusal = RefusalMapper.again(ahead, "an earlier call waits: ", call.id, election);
+        }
+        boolean leaderless = call.refusal == null
+                || call.refusal instanceof NoQuorumException
+                || call.refusal instanceof NotLeaderException;
+        if (leaderless && storageFailure != null && call.order <= storageFailureOrder) {
+            // Full disks make the leadership rotate, so the missing leader is only a symptom.
+            call.refusal = RefusalMapper.again(
+                    storageFailure, "no leader was reached in the end, and before that: ", call.id, election);
+        } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
+            // Nodes that cannot store a vote elect no leader that could report the full disk.
+            call.refusal = RefusalMapper.again(own, "no leader was reached, and on this node: ", call.id, election);
+        }
+    }
+
+    /** Returns the failure of a call that gets no further attempt. */
+    MusterException finalFailure(WriteCall call) {
+        if (call.ambiguous || call.underway) {
+            String where = call.peer == 0 ? "" : " on " + node.nameOf(call.peer);
+            return new CommandTimeoutException(
+                    "the command may be in the log" + where + "; repeat it under the same id to learn more", call.id);
+        }
+        MusterException refusal = call.refusal;
+        return refusal != null
+                ? refusal
+                : new NoQuorumException("the session of this node could not be opened in time", election, call.id);
+    }
+
+    static SessionExpiredException sessionExpired(WriteCall call) {
+        return new SessionExpiredException(
+                "the session of this command id is gone: check whether the command took effect before you repeat it",
+                call.id);
+    }
+}
