@@ -21,8 +21,8 @@ public final class DutyRunner implements Worker {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean stopping;
     // The start time of the current iteration, or 0 while the duty is idle.
-    private volatile long turnSince;
-    private volatile long lastTurn = System.nanoTime();
+    private volatile long iterationStart;
+    private volatile long lastIterationStart = System.nanoTime();
 
     /**
      * Creates the thread without starting it.
@@ -44,7 +44,7 @@ public final class DutyRunner implements Worker {
 
     private void run() {
         try {
-            turns();
+            runIterations();
         } catch (Throwable failure) {
             LOG.log(Level.ERROR, () -> duty.name() + " failed and has stopped permanently", failure);
             onFailure.accept(failure);
@@ -52,23 +52,23 @@ public final class DutyRunner implements Worker {
             try {
                 duty.close();
             } finally {
-                turnSince = 0;
+                iterationStart = 0;
                 ended.complete(true);
             }
         }
     }
 
-    private void turns() {
+    private void runIterations() {
         while (!stopping) {
             long now = System.nanoTime();
-            turnSince = now;
+            iterationStart = now;
             int work = duty.doWork(now);
             // User code may have set the interrupt flag, with which the thread could never park again.
             Thread.interrupted();
-            lastTurn = now;
+            lastIterationStart = now;
             // A lock inside the iteration may have consumed the wake-up of the stop.
             if (work == 0 && !stopping) {
-                turnSince = 0;
+                iterationStart = 0;
                 duty.idle(now);
             }
         }
@@ -112,12 +112,12 @@ public final class DutyRunner implements Worker {
 
     @Override
     public long busyNanos(long nowNanos) {
-        long since = turnSince;
+        long since = iterationStart;
         return since == 0 ? 0 : Math.min(Math.max(0, nowNanos - since), duty.stalledNanos(nowNanos));
     }
 
     @Override
     public long idleNanos(long nowNanos) {
-        return Math.max(0, nowNanos - lastTurn);
+        return Math.max(0, nowNanos - lastIterationStart);
     }
 }

@@ -45,7 +45,7 @@ public final class Mailbox<T extends Mailbox.Item> {
     private final Class<T> type;
     private volatile @Nullable Item top;
     // Items that a drain removed but did not deliver, because the consumer threw; oldest first.
-    private @Nullable Item stranded;
+    private @Nullable Item undelivered;
 
     /** Creates an empty mailbox, whose signal wakes the consumer. */
     public Mailbox(Class<T> type, int capacity, WakeSignal signal) {
@@ -107,7 +107,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         if (seen == null || seen == CLOSED) {
             return 0;
         }
-        return hand(turned((Item) TOP.getAndSet(this, (Item) null)), consumer);
+        return deliver(reversed((Item) TOP.getAndSet(this, (Item) null)), consumer);
     }
 
     /**
@@ -117,14 +117,14 @@ public final class Mailbox<T extends Mailbox.Item> {
     public void close(Consumer<? super T> consumer) {
         Item left = (Item) TOP.getAndSet(this, CLOSED);
         if (left != CLOSED) {
-            Item rest = stranded;
-            stranded = null;
-            hand(rest, consumer);
-            hand(turned(left), consumer);
+            Item rest = undelivered;
+            undelivered = null;
+            deliver(rest, consumer);
+            deliver(reversed(left), consumer);
         }
     }
 
-    private static @Nullable Item turned(@Nullable Item newest) {
+    private static @Nullable Item reversed(@Nullable Item newest) {
         Item oldest = null;
         for (Item next = newest; next != null; ) {
             Item below = next.below;
@@ -135,7 +135,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         return oldest;
     }
 
-    private int hand(@Nullable Item oldest, Consumer<? super T> consumer) {
+    private int deliver(@Nullable Item oldest, Consumer<? super T> consumer) {
         int count = 0;
         for (Item next = oldest; next != null; count++) {
             Item above = next.below;
@@ -143,7 +143,7 @@ public final class Mailbox<T extends Mailbox.Item> {
             try {
                 consumer.accept(type.cast(next));
             } catch (RuntimeException | Error e) {
-                stranded = above;
+                undelivered = above;
                 throw e;
             }
             next = above;

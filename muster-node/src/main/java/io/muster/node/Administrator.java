@@ -53,9 +53,9 @@ final class Administrator implements Administration {
      * The minimum time before the deadline at which a refused request is still repeated. A later attempt would time out
      * and hide the reason for the refusal.
      */
-    private static final long LAST_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long RETRY_MARGIN_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final Reply SILENCE = new Reply(false, null);
+    private static final Reply NO_REPLY = new Reply(false, null);
 
     /**
      * The outcome of a request to the leader: whether a reply arrived, and the refusal, if any. A reply without a
@@ -160,7 +160,7 @@ final class Administrator implements Administration {
         // Static groups come first, including the catalog, so that groups created later start with the new members.
         boolean earlier = begun;
         for (LocalGroup unit : parts.table().commonGroups()) {
-            until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
+            repeatUntil(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
         for (LocalGroup unit : parts.groups().values()) {
@@ -169,7 +169,7 @@ final class Administrator implements Administration {
                 continue;
             }
             try {
-                until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
+                repeatUntil(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
             } catch (GroupException deleted) {
                 LOG.log(Level.DEBUG, "the group was deleted during the change", deleted);
             }
@@ -207,12 +207,12 @@ final class Administrator implements Administration {
         }
         long deadline = deadline(timeout);
         mover.checkRemovable(old);
-        boolean comes = parts.groups().values().stream()
+        boolean needsAdding = parts.groups().values().stream()
                 .anyMatch(unit -> !unit.driver().placement().placed() && !votes(unit, id));
-        if (comes) {
+        if (needsAdding) {
             change(List.of(MemberChange.addLearner(id, address)), deadline, false);
         }
-        change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, comes);
+        change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, needsAdding);
     }
 
     private static boolean votes(LocalGroup unit, String id) {
@@ -224,26 +224,27 @@ final class Administrator implements Administration {
     @Override
     public void transfer(String group, String id, Duration timeout) {
         long key = NodeKey.of(id);
-        if (!unit(group).handle().isLocal()) {
-            mover.transfer(unit(group), key, timeout);
+        if (!localGroup(group).handle().isLocal()) {
+            mover.transfer(localGroup(group), key, timeout);
             return;
         }
-        until(unit(group), AdminRequest.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
+        repeatUntil(
+                localGroup(group), AdminRequest.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
     }
 
     @Override
     public void stepDown(String group, Duration timeout) {
-        LocalGroup unit = unit(group);
+        LocalGroup unit = localGroup(group);
         if (!unit.handle().isLocal()) {
             mover.transfer(unit, 0, timeout);
             return;
         }
         long present = unit.driver().snapshot().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
-        until(unit, AdminRequest.leader(0), another, deadline(timeout), false);
+        repeatUntil(unit, AdminRequest.leader(0), another, deadline(timeout), false);
     }
 
-    private LocalGroup unit(String group) {
+    private LocalGroup localGroup(String group) {
         return parts.table().require(group);
     }
 
@@ -253,16 +254,16 @@ final class Administrator implements Administration {
      *
      * @param earlier whether the same change has begun in other groups
      */
-    private void until(
+    private void repeatUntil(
             LocalGroup unit, AdminRequest adminRequest, Predicate<Status> fulfilled, long deadline, boolean earlier) {
         MusterException refusal = null;
         boolean begun = earlier;
         boolean heard = adminRequest.changes().isEmpty();
         long askAt = parts.environment().nanoTime();
-        long lastAt = deadline - Math.min(LAST_NANOS, (deadline - askAt) / 4);
+        long lastAt = deadline - Math.min(RETRY_MARGIN_NANOS, (deadline - askAt) / 4);
         long known = known(unit, adminRequest, deadline, begun);
         while (true) {
-            boolean so = isSo(unit.driver().snapshot().status(), known, fulfilled);
+            boolean so = isFulfilled(unit.driver().snapshot().status(), known, fulfilled);
             if (so && (heard || leaves(unit, adminRequest))) {
                 return;
             }
@@ -311,11 +312,11 @@ final class Administrator implements Administration {
      * @param begun whether the change may have begun, in which case no failure is definite
      */
     private long known(LocalGroup unit, AdminRequest adminRequest, long deadline, boolean begun) {
-        long patience = parts.config().timing().electionTimeout().toNanos();
+        long timeoutNanos = parts.config().timing().electionTimeout().toNanos();
         while (true) {
             long left = Math.max(0, deadline - parts.environment().nanoTime());
             try {
-                unit.handle().catchUp(Duration.ofNanos(Math.min(left, patience)));
+                unit.handle().catchUp(Duration.ofNanos(Math.min(left, timeoutNanos)));
                 return unit.state().applied();
             } catch (CallInterruptedException e) {
                 throw begun ? unfinished(unit, null) : e;
@@ -324,7 +325,7 @@ final class Administrator implements Administration {
                     return unit.state().applied();
                 }
                 left = parts.isAbandoned(unit) ? 0 : left;
-                if (begun && (left <= patience || hasLeft(unit))) {
+                if (begun && (left <= timeoutNanos || hasLeft(unit))) {
                     throw unfinished(unit, null);
                 }
                 if (hasLeft(unit)) {
@@ -332,7 +333,7 @@ final class Administrator implements Administration {
                             MembershipException.Reason.IMPOSSIBLE,
                             "node '" + parts.config().node().id() + "' is no longer a member: call a member instead");
                 }
-                if (left <= patience) {
+                if (left <= timeoutNanos) {
                     throw e;
                 }
             }
@@ -351,7 +352,7 @@ final class Administrator implements Administration {
         return adminRequest.changes().contains(own) && hasLeft(unit);
     }
 
-    private static boolean isSo(Status seen, long known, Predicate<Status> fulfilled) {
+    private static boolean isFulfilled(Status seen, long known, Predicate<Status> fulfilled) {
         return seen.applied() >= known && fulfilled.test(seen);
     }
 
@@ -378,13 +379,13 @@ final class Administrator implements Administration {
             return new Reply(true, parts.health().refusal(null));
         }
         try {
-            long patience = parts.config().timing().electionTimeout().toNanos();
-            begun.get(Math.min(nanos, patience), TimeUnit.NANOSECONDS);
+            long timeoutNanos = parts.config().timing().electionTimeout().toNanos();
+            begun.get(Math.min(nanos, timeoutNanos), TimeUnit.NANOSECONDS);
             return new Reply(true, null);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MembershipException lost
                     && lost.reason() == MembershipException.Reason.UNFINISHED) {
-                return SILENCE;
+                return NO_REPLY;
             }
             return new Reply(
                     true,
@@ -393,9 +394,9 @@ final class Administrator implements Administration {
                             : new NoQuorumException(String.valueOf(e.getCause()), Duration.ZERO, null));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return SILENCE;
+            return NO_REPLY;
         } catch (TimeoutException e) {
-            return SILENCE;
+            return NO_REPLY;
         }
     }
 }

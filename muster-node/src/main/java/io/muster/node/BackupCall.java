@@ -87,7 +87,7 @@ final class BackupCall {
      * Runs a snapshot store operation on another thread and waits for it. On the caller's thread, an interrupt would
      * close a file channel that the node also uses.
      */
-    <T> T shielded(Supplier<T> access) {
+    <T> T runUninterruptibly(Supplier<T> access) {
         Thread caller = Thread.currentThread();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(
                 access, task -> parts.environment().runFileTask("muster-backup", () -> {

@@ -47,17 +47,17 @@ final class GroupRegistrar {
         }
         requireFreeName(name);
         long deadline = now() + timeout.toNanos();
-        GroupCatalog.Answer answer = lookedFor(name, kind, deadline);
+        GroupCatalog.Answer answer = tryCreate(name, kind, deadline);
         while (answer.verdict() == GroupCatalog.Verdict.ENDING || answer.verdict() == GroupCatalog.Verdict.CHANGED) {
             if (answer.verdict() == GroupCatalog.Verdict.ENDING) {
                 long next = now() + PAUSE_NANOS;
                 String missing = "the previous group of this name has not stopped on a majority";
                 await(name, missing, () -> now() - next >= 0, deadline);
             }
-            answer = lookedFor(name, kind, deadline);
+            answer = tryCreate(name, kind, deadline);
         }
         return switch (answer.verdict()) {
-            case DONE, ENDING, CHANGED -> begun(name, answer.id(), deadline);
+            case DONE, ENDING, CHANGED -> awaitStart(name, answer.id(), deadline);
             case OTHER_KIND ->
                 throw new GroupException(
                         Reason.OTHER_KIND, name, "it is of kind '" + answer.kind() + "', not '" + kind + "'", null);
@@ -72,10 +72,10 @@ final class GroupRegistrar {
         };
     }
 
-    private GroupCatalog.Answer lookedFor(String name, String kind, long deadline) {
+    private GroupCatalog.Answer tryCreate(String name, String kind, long deadline) {
         GroupCatalog catalog = currentCatalog(name, deadline);
         long ended = catalog.ended();
-        return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
+        return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, directoryIds()), deadline);
     }
 
     /**
@@ -89,11 +89,11 @@ final class GroupRegistrar {
 
     /** Returns the catalog after catching up with its leader. */
     private GroupCatalog currentCatalog(String name, long deadline) {
-        list().handle().catchUp(Duration.ofNanos(left(name, deadline)));
+        catalogGroup().handle().catchUp(Duration.ofNanos(remainingNanos(name, deadline)));
         return Objects.requireNonNull(table.catalog());
     }
 
-    private long left(String name, long deadline) {
+    private long remainingNanos(String name, long deadline) {
         long left = deadline - now();
         if (left <= 0) {
             throw unfinished(name, "the timeout expired before the request was sent");
@@ -101,7 +101,7 @@ final class GroupRegistrar {
         return left;
     }
 
-    private Group begun(String name, int id, long deadline) {
+    private Group awaitStart(String name, int id, long deadline) {
         await(
                 name,
                 "it was created but has not started on this node",
@@ -156,7 +156,7 @@ final class GroupRegistrar {
     }
 
     /** Returns each member's data directory id by node key, as recorded in the configurations of the static groups. */
-    private Map<Long, Long> data() {
+    private Map<Long, Long> directoryIds() {
         Map<Long, Long> all = new TreeMap<>();
         for (LocalGroup localGroup : table.staticGroups().values()) {
             for (Membership.Member each :
@@ -170,12 +170,12 @@ final class GroupRegistrar {
         return all;
     }
 
-    private LocalGroup list() {
+    private LocalGroup catalogGroup() {
         return Objects.requireNonNull(table.staticGroups().get(GroupIds.CATALOG_NAME));
     }
 
     private GroupCatalog.Answer ask(String name, GroupCatalog.Order order, long deadline) {
-        return list().handle().write(order, Duration.ofNanos(left(name, deadline)));
+        return catalogGroup().handle().write(order, Duration.ofNanos(remainingNanos(name, deadline)));
     }
 
     private long now() {
@@ -186,8 +186,8 @@ final class GroupRegistrar {
         return new GroupException(Reason.UNFINISHED, name, why + "; repeat the call to wait for it", null);
     }
 
-    private void await(String name, String missing, BooleanSupplier so, long deadline) {
-        while (!so.getAsBoolean()) {
+    private void await(String name, String missing, BooleanSupplier condition, long deadline) {
+        while (!condition.getAsBoolean()) {
             if (deadline - now() <= 0) {
                 throw unfinished(name, missing);
             }

@@ -118,7 +118,7 @@ final class LocalSnapshot implements GroupSnapshot {
                 .map(SnapshotMark::last)
                 .filter(last -> last.index() == capture.index())
                 .findFirst()
-                .flatMap(last -> call.shielded(() -> store.read(id, last)));
+                .flatMap(last -> call.runUninterruptibly(() -> store.read(id, last)));
     }
 
     /** Reads a range of the open snapshot on the calling thread. */
@@ -135,7 +135,7 @@ final class LocalSnapshot implements GroupSnapshot {
         for (long at = 0; at < part.bytes(); at += SnapshotStore.CHUNK_BYTES_MAX) {
             call.requireRunning();
             long offset = at;
-            out.write(call.shielded(() -> read(offset, SnapshotStore.CHUNK_BYTES_MAX)));
+            out.write(call.runUninterruptibly(() -> read(offset, SnapshotStore.CHUNK_BYTES_MAX)));
         }
         // Closes early, because an open reader holds a chunk in memory.
         close();
@@ -147,7 +147,7 @@ final class LocalSnapshot implements GroupSnapshot {
         SnapshotReader opened = reader;
         reader = null;
         if (opened != null) {
-            call.shielded(() -> {
+            call.runUninterruptibly(() -> {
                 opened.close();
                 return true;
             });

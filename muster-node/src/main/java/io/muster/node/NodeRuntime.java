@@ -193,8 +193,8 @@ final class NodeRuntime implements RunningNode {
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
         health.stopping();
         if (health.failure() == null) {
-            tellStop();
-            handOver(drained);
+            publishStopping();
+            transferLeaderships(drained);
             awaitBriefly(
                     () -> parts.groups().values().stream()
                             .anyMatch(
@@ -213,7 +213,7 @@ final class NodeRuntime implements RunningNode {
         LOG.log(Level.INFO, () -> "node " + id() + " has stopped");
     }
 
-    private void tellStop() {
+    private void publishStopping() {
         parts.groups().forEach((name, localGroup) -> {
             long term = localGroup.driver().snapshot().status().term();
             parts.events()
@@ -222,7 +222,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     /** Transfers all leaderships, so that the peers need not wait for a timeout. Local calls continue meanwhile. */
-    private void handOver(long deadline) {
+    private void transferLeaderships(long deadline) {
         Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
         for (LocalGroup localGroup : parts.groups().values()) {
             MembershipCoordinator.Answer answer = refusal -> {
@@ -310,12 +310,12 @@ final class NodeRuntime implements RunningNode {
         writers.add(end(threads.snapshotWorker(), "muster-snapshot", deadline));
         threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
         pollUntil(() -> !metadata.isDurable() && health.failure() == null, deadline);
-        CompletableFuture<?> page = metadata.close();
-        pollUntil(() -> !page.isDone(), deadline);
-        if (!page.isDone()) {
-            leftBehind("muster-metadata");
+        CompletableFuture<?> metadataWrite = metadata.close();
+        pollUntil(() -> !metadataWrite.isDone(), deadline);
+        if (!metadataWrite.isDone()) {
+            warnStillRunning("muster-metadata");
         }
-        writers.add(page);
+        writers.add(metadataWrite);
         CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
         if (all.isDone()) {
             parts.release().run();
@@ -326,12 +326,12 @@ final class NodeRuntime implements RunningNode {
 
     private CompletableFuture<?> end(Worker thread, String name, long deadline) {
         if (!thread.join(Math.max(POLL_NANOS, deadline - parts.environment().nanoTime()))) {
-            leftBehind(name);
+            warnStillRunning(name);
         }
         return thread.ended();
     }
 
-    private static void leftBehind(String name) {
+    private static void warnStillRunning(String name) {
         LOG.log(
                 Level.WARNING,
                 () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it keeps running");

@@ -124,11 +124,11 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         peerAdmission.clockGuard().begin(all::voters, transport::send);
         failureDetector.tolerate(
                 TickClock.spreadNanos(all.table().staticGroups().size()) / 2);
-        follow(all, 0);
+        updateMembers(all, 0);
     }
 
     /** Updates the known members and connects to them. */
-    private void follow(NodeComponents all, long now) {
+    private void updateMembers(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
                         .map(localGroup ->
@@ -141,7 +141,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     @Override
     public void ticked(long now) {
         if (parts != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
-            follow(parts, now);
+            updateMembers(parts, now);
             // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
@@ -150,9 +150,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             addresses.renewAll();
         }
         discover(now);
-        List<PeerAddress> book = addresses.takeChanged(now);
-        if (book != null) {
-            transport.peers(book);
+        List<PeerAddress> changedAddresses = addresses.takeChanged(now);
+        if (changedAddresses != null) {
+            transport.peers(changedAddresses);
         }
         failureDetector.tick(now, this);
         publishLabelChanges();
@@ -198,7 +198,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
         if (found != null || !refreshed || nextRefresh - now <= 0) {
             if (refreshed) {
-                addresses.askSilent(failureDetector::alive);
+                addresses.probeUnreachable(failureDetector::alive);
             }
             refreshed = true;
             // A node keeps asking to join until it is a member of all groups.
@@ -206,7 +206,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             boolean asks =
                     joins || (parts != null && parts.knownMembers().members().isEmpty());
             if (joins) {
-                addresses.askAll();
+                addresses.probeAll();
             }
             Set<Long> leaders = new TreeSet<>();
             if (parts != null) {
@@ -231,7 +231,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
         localGroup.watches().evaluate();
         PublishedStatus seen = localGroup.driver().snapshot();
-        if (health.room() == LogSpace.NONE || localGroup.state().isDiverged()) {
+        if (health.logSpace() == LogSpace.NONE || localGroup.state().isDiverged()) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());
         }
         localGroup.driver().quorum(parts.view().quorum(seen, now));
@@ -286,12 +286,12 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         admission.shut(health::refusal);
         parts.threads().stop();
         parts.groups().forEach((name, localGroup) -> {
-            tell(part, name, localGroup.driver().snapshot(), text);
+            publishFailure(part, name, localGroup.driver().snapshot(), text);
             localGroup.watches().close(health.refusal(null));
         });
     }
 
-    private void tell(NodeHealth.Part part, String group, PublishedStatus seen, String text) {
+    private void publishFailure(NodeHealth.Part part, String group, PublishedStatus seen, String text) {
         String self = config.node().id();
         long term = seen.status().term();
         switch (part) {
@@ -318,7 +318,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     public void silent(long peer, boolean is) {
         if (parts != null) {
             Input input = new Input.PeerSilent(peer, is);
-            parts.groups().values().forEach(localGroup -> localGroup.driver().hear(input));
+            parts.groups().values().forEach(localGroup -> localGroup.driver().onPeerChange(input));
         }
     }
 

@@ -218,8 +218,8 @@ final class NodeWiring {
         MusterConfig.Snapshots snapshotConfig = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, shared.metrics);
         LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor);
-        LogWriter writer =
-                new LogWriter(log, loop.events(), maintenance.wakeSignal()::wake, health::room, fsync -> shared.metrics
+        LogWriter writer = new LogWriter(
+                log, loop.events(), maintenance.wakeSignal()::wake, health::logSpace, fsync -> shared.metrics
                         .telemetry()
                         .fsync()
                         .time(environment::nanoTime, fsync));

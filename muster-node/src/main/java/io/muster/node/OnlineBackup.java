@@ -133,7 +133,7 @@ final class OnlineBackup {
             snapshots.add(
                     group.handle().isLocal()
                             ? new LocalSnapshot(call, group)
-                            : remote.borrow(call, attempt, group, outdated));
+                            : remote.onLeader(call, attempt, group, outdated));
         }
         new ConsistentCut(call, snapshots).capture(remote, attempt, pause, outdated);
         Map<Backup.Part, GroupSnapshot> saved = awaitAll();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the {@link BackupRequest}s of this node's backups. Thread-safe. */
 final class RemoteSnapshots {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeComponents parts;
     private final Requests requests;
@@ -74,17 +74,17 @@ final class RemoteSnapshots {
     }
 
     /** Returns a handle for taking and reading a snapshot on the leader of a shard that has no replica on this node. */
-    GroupSnapshot borrow(BackupCall call, long attempt, LocalGroup shard, Collection<String> outdated) {
+    GroupSnapshot onLeader(BackupCall call, long attempt, LocalGroup shard, Collection<String> outdated) {
         String leader =
                 parts.knownMembers().nameOf(shard.driver().placement().report().leader());
         if (leader == null) {
             throw new BackupCall.RetryException(shard.handle().name() + " had no known leader");
         }
-        return new Borrowed(call, leader, attempt, shard, outdated);
+        return new RemoteSnapshot(call, leader, attempt, shard, outdated);
     }
 
     /** A snapshot that another node keeps open. */
-    private final class Borrowed implements GroupSnapshot {
+    private final class RemoteSnapshot implements GroupSnapshot {
         private final BackupCall call;
         private final String node;
         private final long attempt;
@@ -93,7 +93,7 @@ final class RemoteSnapshots {
         private @Nullable CompletableFuture<byte[]> prepared;
         private @Nullable CompletableFuture<byte[]> described;
 
-        Borrowed(BackupCall call, String node, long attempt, LocalGroup shard, Collection<String> outdated) {
+        RemoteSnapshot(BackupCall call, String node, long attempt, LocalGroup shard, Collection<String> outdated) {
             this.call = call;
             this.node = node;
             this.attempt = attempt;
@@ -113,7 +113,7 @@ final class RemoteSnapshots {
 
         @Override
         public CompletableFuture<?> prepare() {
-            prepared = ask(BackupRequest.PREPARE, call.remaining().toMillis(), PATIENCE);
+            prepared = ask(BackupRequest.PREPARE, call.remaining().toMillis(), TIMEOUT);
             return prepared;
         }
 
@@ -125,7 +125,7 @@ final class RemoteSnapshots {
 
         @Override
         public CompletableFuture<?> capture(long index) {
-            return ask(BackupRequest.CAPTURE, index, PATIENCE);
+            return ask(BackupRequest.CAPTURE, index, TIMEOUT);
         }
 
         @Override
@@ -151,9 +151,9 @@ final class RemoteSnapshots {
         public void copy(Backup.Part part, OutputStream out) throws IOException {
             try {
                 for (long at = 0; at < part.bytes(); at += BackupRequest.CHUNK_BYTES) {
-                    CompletableFuture<byte[]> chunk = ask(BackupRequest.READ, at, PATIENCE);
+                    CompletableFuture<byte[]> chunk = ask(BackupRequest.READ, at, TIMEOUT);
                     out.write(parts.environment()
-                            .get(chunk, PATIENCE.plusSeconds(1).toNanos()));
+                            .get(chunk, TIMEOUT.plusSeconds(1).toNanos()));
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -179,7 +179,7 @@ final class RemoteSnapshots {
         public void close() {
             if (prepared != null) {
                 var unused = prepared.whenComplete((answer, failure) -> {
-                    var unusedAnswer = ask(BackupRequest.CLOSE, 0, PATIENCE);
+                    var unusedAnswer = ask(BackupRequest.CLOSE, 0, TIMEOUT);
                 });
             }
         }

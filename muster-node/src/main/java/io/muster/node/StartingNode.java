@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartingNode implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long TURN_NANOS = 50_000_000L;
+    private static final long POLL_NANOS = 50_000_000L;
 
     private final NodeAssembly assembly;
     private final Transport transport;
@@ -65,10 +65,10 @@ final class StartingNode implements RunningNode {
         this.assembly = assembly;
         this.transport = transport;
         this.startupPhase = startupPhase;
-        this.missing = startupPhase.missing();
+        this.missing = startupPhase.waitReason();
         WakeSignal wakeSignal = new WakeSignal();
         wakeSignal.wakeBy(transport::wakeup);
-        this.worker = assembly.environment().worker(new Asking(), wakeSignal, this::fail);
+        this.worker = assembly.environment().worker(new StartupDuty(), wakeSignal, this::fail);
     }
 
     StartingNode begin() {
@@ -117,7 +117,7 @@ final class StartingNode implements RunningNode {
             return node.group(name);
         }
         require(name);
-        return new Waiting(name, null);
+        return new PendingGroup(name, null);
     }
 
     private void require(String name) {
@@ -134,16 +134,16 @@ final class StartingNode implements RunningNode {
     @Override
     public ClusterStatus status(String group) {
         RunningNode node = opened;
-        return node != null ? node.status(group) : nothingYet(group);
+        return node != null ? node.status(group) : startingStatus(group);
     }
 
     @Override
     public ClusterStatus glance(String group) {
         RunningNode node = opened;
-        return node != null ? node.glance(group) : nothingYet(group);
+        return node != null ? node.glance(group) : startingStatus(group);
     }
 
-    private ClusterStatus nothingYet(String group) {
+    private ClusterStatus startingStatus(String group) {
         require(group);
         String reason = String.valueOf(notReady(null).getMessage());
         return new ClusterStatus(
@@ -235,7 +235,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** Publishes NodeBegun. Called after delegation is set up, so that a listener's calls reach the running node. */
-    private void tellBegun(RunningNode node) {
+    private void publishBegun(RunningNode node) {
         for (String group : node.groups()) {
             long term = node.glance(group).term();
             assembly.events().publish(new ClusterEvent.NodeBegun(group, term, id()));
@@ -270,7 +270,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** Runs the startup phase until the event loop exists. */
-    private final class Asking implements Duty {
+    private final class StartupDuty implements Duty {
         private boolean listens = true;
 
         @Override
@@ -284,8 +284,8 @@ final class StartingNode implements RunningNode {
                 return 0;
             }
             try {
-                Optional<NodeStorage.Origin> origin = startupPhase.turn(nowNanos);
-                missing = startupPhase.missing();
+                Optional<NodeStorage.Origin> origin = startupPhase.poll(nowNanos);
+                missing = startupPhase.waitReason();
                 watches().forEach(Watches::evaluate);
                 if (origin.isPresent()) {
                     // Frees the port for the running node.
@@ -295,7 +295,7 @@ final class StartingNode implements RunningNode {
                     if (node != null && closing) {
                         node.close();
                     } else if (node != null) {
-                        tellBegun(node);
+                        publishBegun(node);
                     }
                 }
             } catch (RuntimeException e) {
@@ -311,7 +311,7 @@ final class StartingNode implements RunningNode {
         @Override
         public void idle(long nowNanos) {
             if (listens) {
-                transport.poll(TURN_NANOS, startupPhase);
+                transport.poll(POLL_NANOS, startupPhase);
             }
         }
 
@@ -325,11 +325,11 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group handle that refuses calls until the node runs, and then delegates to the real group. */
-    private final class Waiting implements Group {
+    private final class PendingGroup implements Group {
         private final String name;
         private final @Nullable ClientSession session;
 
-        Waiting(String name, @Nullable ClientSession session) {
+        PendingGroup(String name, @Nullable ClientSession session) {
             this.name = name;
             this.session = session;
         }
@@ -423,7 +423,7 @@ final class StartingNode implements RunningNode {
 
         @Override
         public Group in(ClientSession client) {
-            return new Waiting(name, client);
+            return new PendingGroup(name, client);
         }
 
         @Override

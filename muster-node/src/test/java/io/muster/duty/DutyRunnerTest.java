@@ -14,18 +14,18 @@ import org.junit.jupiter.api.Test;
 class DutyRunnerTest {
     private static final long LONG = TimeUnit.SECONDS.toNanos(60);
 
-    private static final class Note extends Mailbox.Item {
+    private static final class Task extends Mailbox.Item {
         final Runnable run;
 
-        Note(Runnable run) {
+        Task(Runnable run) {
             this.run = run;
         }
     }
 
     /** Runs the tasks in its mailbox. */
-    private static final class Clerk implements Duty {
+    private static final class TaskDuty implements Duty {
         final WakeSignal signal = new WakeSignal();
-        final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, signal);
+        final Mailbox<Task> mailbox = new Mailbox<>(Task.class, 100, signal);
         final CountDownLatch closed = new CountDownLatch(1);
         volatile boolean rested;
         volatile long stalled = Long.MAX_VALUE;
@@ -58,45 +58,45 @@ class DutyRunnerTest {
         }
     }
 
-    private final Clerk clerk = new Clerk();
+    private final TaskDuty duty = new TaskDuty();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final DutyRunner runner = new DutyRunner(clerk, clerk.signal, failure::complete);
+    private final DutyRunner runner = new DutyRunner(duty, duty.signal, failure::complete);
 
     @Test
     void idleRunnerWakesForWorkAndCanBeStopped() throws Exception {
         runner.start();
         for (int i = 0; i < 1_000; i++) {
             CompletableFuture<String> done = new CompletableFuture<>();
-            assertTrue(clerk.mailbox.offer(
-                    new Note(() -> done.complete(Thread.currentThread().getName()))));
+            assertTrue(duty.mailbox.offer(
+                    new Task(() -> done.complete(Thread.currentThread().getName()))));
             assertEquals("clerk", done.get(30, TimeUnit.SECONDS));
         }
         runner.stop();
         assertTrue(runner.join(LONG));
         assertFalse(runner.alive());
         assertFalse(failure.isDone());
-        assertEquals(0, clerk.closed.getCount());
+        assertEquals(0, duty.closed.getCount());
     }
 
     /** Waiting for a lock inside the iteration would consume the wake-up. */
     @Test
     void aRunnerStoppedDuringAnIterationDoesNotSleep() {
-        clerk.mailbox.offer(new Note(runner::stop));
+        duty.mailbox.offer(new Task(runner::stop));
         runner.start();
         assertTrue(runner.join(LONG));
-        assertFalse(clerk.rested);
+        assertFalse(duty.rested);
     }
 
     @Test
     void anErrorStopsTheRunnerAndIsReported() throws Exception {
         runner.start();
         Error error = new StackOverflowError("planted");
-        clerk.mailbox.offer(new Note(() -> {
+        duty.mailbox.offer(new Task(() -> {
             throw error;
         }));
         assertEquals(error, failure.get(30, TimeUnit.SECONDS));
         assertTrue(runner.join(LONG));
-        assertEquals(0, clerk.closed.getCount());
+        assertEquals(0, duty.closed.getCount());
     }
 
     @Test
@@ -104,7 +104,7 @@ class DutyRunnerTest {
         runner.start();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch leave = new CountDownLatch(1);
-        clerk.mailbox.offer(new Note(() -> {
+        duty.mailbox.offer(new Task(() -> {
             entered.countDown();
             try {
                 leave.await();
@@ -114,7 +114,7 @@ class DutyRunnerTest {
         }));
         entered.await();
         assertTrue(runner.busyNanos(System.nanoTime() + LONG) >= LONG);
-        clerk.stalled = 5;
+        duty.stalled = 5;
         assertEquals(5, runner.busyNanos(System.nanoTime() + LONG), "it gets on");
         leave.countDown();
         runner.stop();
@@ -126,7 +126,7 @@ class DutyRunnerTest {
     void joinOnItsOwnThreadReturnsAtOnce() throws Exception {
         runner.start();
         CompletableFuture<Boolean> joined = new CompletableFuture<>();
-        clerk.mailbox.offer(new Note(() -> joined.complete(runner.join(LONG))));
+        duty.mailbox.offer(new Task(() -> joined.complete(runner.join(LONG))));
         assertTrue(joined.get(30, TimeUnit.SECONDS));
         runner.stop();
         assertTrue(runner.join(LONG));

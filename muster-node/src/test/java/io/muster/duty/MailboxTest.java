@@ -11,11 +11,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class MailboxTest {
-    private static final class Letter extends Mailbox.Item {
+    private static final class Message extends Mailbox.Item {
         final int sender;
         final int number;
 
-        Letter(int sender, int number) {
+        Message(int sender, int number) {
             this.sender = sender;
             this.number = number;
         }
@@ -25,13 +25,13 @@ class MailboxTest {
 
     @Test
     void drainsInTheOrderOfOffers() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, signal);
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 10, signal);
         for (int i = 0; i < 5; i++) {
-            assertTrue(mailbox.offer(new Letter(0, i)));
+            assertTrue(mailbox.offer(new Message(0, i)));
         }
         assertEquals(5, mailbox.size());
         List<Integer> got = new ArrayList<>();
-        assertEquals(5, mailbox.drain(letter -> got.add(letter.number)));
+        assertEquals(5, mailbox.drain(message -> got.add(message.number)));
         assertEquals(List.of(0, 1, 2, 3, 4), got);
         assertTrue(mailbox.isEmpty());
     }
@@ -39,18 +39,18 @@ class MailboxTest {
     /** Guards against: calls that a failing loop has already drained are never answered. */
     @Test
     void closeDeliversTheItemsThatAFailedDrainSkipped() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, signal);
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 10, signal);
         for (int i = 0; i < 3; i++) {
-            mailbox.offer(new Letter(0, i));
+            mailbox.offer(new Message(0, i));
         }
         assertThrows(
                 IllegalStateException.class,
-                () -> mailbox.drain(letter -> {
+                () -> mailbox.drain(message -> {
                     throw new IllegalStateException("planted");
                 }));
-        mailbox.offer(new Letter(0, 3));
+        mailbox.offer(new Message(0, 3));
         List<Integer> got = new ArrayList<>();
-        mailbox.close(letter -> got.add(letter.number));
+        mailbox.close(message -> got.add(message.number));
         assertEquals(List.of(1, 2, 3), got);
     }
 
@@ -58,50 +58,50 @@ class MailboxTest {
     void itemAddedWithoutASignalDoesNotWakeTheConsumer() {
         int[] woken = new int[1];
         signal.wakeBy(() -> woken[0]++);
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, signal);
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 2, signal);
         signal.sleep();
-        assertTrue(mailbox.leave(new Letter(0, 0)));
+        assertTrue(mailbox.leave(new Message(0, 0)));
         assertEquals(0, woken[0]);
         assertFalse(mailbox.isEmpty(), "the last look before the sleep finds it");
         mailbox.ring();
         assertEquals(1, woken[0]);
-        assertTrue(mailbox.offer(new Letter(0, 1)));
-        assertFalse(mailbox.leave(new Letter(0, 2)));
-        assertEquals(2, mailbox.drain(letter -> {}));
+        assertTrue(mailbox.offer(new Message(0, 1)));
+        assertFalse(mailbox.leave(new Message(0, 2)));
+        assertEquals(2, mailbox.drain(message -> {}));
     }
 
     @Test
     void refusesWhenFullAndTakesAgainAfterDraining() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 2, signal);
-        assertTrue(mailbox.offer(new Letter(0, 0)));
-        assertTrue(mailbox.offer(new Letter(0, 1)));
-        assertFalse(mailbox.offer(new Letter(0, 2)));
-        mailbox.drain(letter -> {});
-        assertTrue(mailbox.offer(new Letter(0, 2)));
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 2, signal);
+        assertTrue(mailbox.offer(new Message(0, 0)));
+        assertTrue(mailbox.offer(new Message(0, 1)));
+        assertFalse(mailbox.offer(new Message(0, 2)));
+        mailbox.drain(message -> {});
+        assertTrue(mailbox.offer(new Message(0, 2)));
     }
 
     @Test
     void anItemMayBeOfferedAgainWhileItIsDrained() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, signal);
-        mailbox.offer(new Letter(0, 0));
-        mailbox.offer(new Letter(0, 1));
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 4, signal);
+        mailbox.offer(new Message(0, 0));
+        mailbox.offer(new Message(0, 1));
         assertEquals(2, mailbox.drain(mailbox::offer));
         List<Integer> got = new ArrayList<>();
-        mailbox.drain(letter -> got.add(letter.number));
+        mailbox.drain(message -> got.add(message.number));
         assertEquals(List.of(0, 1), got);
     }
 
     @Test
     void closeDeliversPendingItemsAndRejectsNewOnes() {
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, signal);
-        mailbox.offer(new Letter(0, 7));
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 4, signal);
+        mailbox.offer(new Message(0, 7));
         List<Integer> left = new ArrayList<>();
-        mailbox.close(letter -> left.add(letter.number));
+        mailbox.close(message -> left.add(message.number));
         assertEquals(List.of(7), left);
-        assertFalse(mailbox.offer(new Letter(0, 8)));
+        assertFalse(mailbox.offer(new Message(0, 8)));
         assertTrue(mailbox.isClosed());
-        mailbox.close(letter -> left.add(letter.number));
-        assertEquals(0, mailbox.drain(letter -> left.add(letter.number)));
+        mailbox.close(message -> left.add(message.number));
+        assertEquals(0, mailbox.drain(message -> left.add(message.number)));
         assertEquals(List.of(7), left);
     }
 
@@ -109,15 +109,15 @@ class MailboxTest {
     void manySendersLoseNothingAndKeepTheirOwnOrder() throws InterruptedException {
         int senders = 4;
         int each = 20_000;
-        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 64, signal);
+        Mailbox<Message> mailbox = new Mailbox<>(Message.class, 64, signal);
         signal.ownedBy(Thread.currentThread());
         List<Thread> threads = new ArrayList<>();
         for (int sender = 0; sender < senders; sender++) {
             int id = sender;
             threads.add(Thread.ofPlatform().start(() -> {
                 for (int i = 0; i < each; i++) {
-                    Letter letter = new Letter(id, i);
-                    while (!mailbox.offer(letter)) {
+                    Message message = new Message(id, i);
+                    while (!mailbox.offer(message)) {
                         LockSupport.parkNanos(1_000);
                     }
                 }
@@ -126,7 +126,7 @@ class MailboxTest {
         int[] next = new int[senders];
         int got = 0;
         while (got < senders * each) {
-            got += mailbox.drain(letter -> assertEquals(next[letter.sender]++, letter.number));
+            got += mailbox.drain(message -> assertEquals(next[message.sender]++, message.number));
             if (got < senders * each) {
                 signal.park(mailbox, 10_000_000_000L);
             }

@@ -213,13 +213,13 @@ class CallsEndTest extends WithCluster {
     void callRefusedByTheLimiterEventuallyReleasesItsId() {
         NodeSessions sessions = new NodeSessions(new java.util.SplittableRandom(2));
         NodeSession session = sessions.current();
-        NodeSessions.Drawn refused = sessions.draw();
+        NodeSessions.Allocation refused = sessions.allocate();
         sessions.refused(session, refused.id(), true);
         SessionOpener opener = new SessionOpener(0, sessions, Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
-        NodeSessions.Drawn forGood = sessions.draw();
+        NodeSessions.Allocation forGood = sessions.allocate();
         sessions.refused(session, forGood.id(), false);
         for (int i = 0; i < NodeSession.KEPT; i++) {
-            sessions.draw();
+            sessions.allocate();
         }
         opener.tick(0);
         assertEquals(refused.id().sequence(), session.ackBelow(), "its caller may repeat it");

@@ -74,7 +74,7 @@ class WireCountersTest {
     }
 
     /** Sends bytes to n1 and waits until it closes the connection. */
-    private void say(ByteBuffer... words) throws IOException {
+    private void sendBytes(ByteBuffer... words) throws IOException {
         int port = cluster.config(0).node().port();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(30_000);
@@ -97,7 +97,7 @@ class WireCountersTest {
     private void assertRefused(String reason, ByteBuffer... words) throws IOException {
         long before = metric("muster_handshake_refused_total", reason);
         assertTrue(before >= 0, reason + " has a counter");
-        say(words);
+        sendBytes(words);
         Await.until(reason, () -> metric("muster_handshake_refused_total", reason) == before + 1);
     }
 
@@ -126,11 +126,11 @@ class WireCountersTest {
         assertRefused("wrong_cluster", magic(), hello(1, "another", "n2"));
         assertRefused("no_common_version", magic(), hello(99, "", "n2"));
         // n1 dials nodes with a larger key itself, so the unknown node needs a smaller key.
-        String stranger = "s0";
-        for (int i = 1; NodeKey.of(stranger) > NodeKey.of("n1"); i++) {
-            stranger = "s" + i;
+        String unknownId = "s0";
+        for (int i = 1; NodeKey.of(unknownId) > NodeKey.of("n1"); i++) {
+            unknownId = "s" + i;
         }
-        assertRefused("unknown_member", magic(), hello(1, "", stranger));
+        assertRefused("unknown_member", magic(), hello(1, "", unknownId));
         assertRefused("duplicate_id", magic(), hello(1, "", "n1"));
         assertRefused("handshake_timeout", magic());
         write("after");

@@ -41,7 +41,7 @@ public final class AutoRepair implements StartupPhase {
     private final @Nullable Discovery discovery;
     private final Set<PeerAddress> configured = new LinkedHashSet<>();
     private List<PeerAddress> found = List.of();
-    private List<PeerAddress> told = List.of();
+    private List<PeerAddress> reported = List.of();
     // The ids of the voters that have confirmed this node's membership in the current round of probes.
     private final Set<String> well = new TreeSet<>();
     private int voters;
@@ -68,7 +68,7 @@ public final class AutoRepair implements StartupPhase {
     }
 
     @Override
-    public Optional<NodeStorage.Origin> turn(long now) {
+    public Optional<NodeStorage.Origin> poll(long now) {
         List<PeerAddress> lookup = discovery == null ? null : discovery.poll(now);
         found = lookup == null ? found : lookup;
         if (!asked || now - askedAt > config.timing().electionTimeout().toNanos()) {
@@ -76,7 +76,7 @@ public final class AutoRepair implements StartupPhase {
             askedAt = now;
             ask();
         }
-        if (!majorityIsWell()) {
+        if (!majorityHasConfirmed()) {
             return Optional.empty();
         }
         DataDirectory.Repair done;
@@ -98,19 +98,19 @@ public final class AutoRepair implements StartupPhase {
     private void ask() {
         Set<PeerAddress> all = new LinkedHashSet<>(configured);
         all.addAll(found);
-        all.addAll(told);
+        all.addAll(reported);
         well.clear();
         voters = 0;
         transport.peers(List.of());
         transport.peers(List.copyOf(all));
     }
 
-    private boolean majorityIsWell() {
+    private boolean majorityHasConfirmed() {
         return voters > 0 && well.size() > voters / 2;
     }
 
     @Override
-    public String missing() {
+    public String waitReason() {
         return damage.getMessage() + ". Nothing was changed yet: this node gets its data from the others as soon as a"
                 + " majority of the voters runs without it; running voters that list it as a member: " + well;
     }
@@ -125,7 +125,7 @@ public final class AutoRepair implements StartupPhase {
                 well.add(who.nodeId());
                 voters = Math.max(voters, who.info().voters());
             }
-            told = who.info().members().stream()
+            reported = who.info().members().stream()
                     .flatMap(each -> Optional.ofNullable(PeerAddress.parse("", each)).stream())
                     .toList();
         }

@@ -38,10 +38,10 @@ public final class ClusterFormation implements StartupPhase {
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
     /** An answer expires after this time, because another node may have taken over the address. */
-    private static final long LASTS_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** After this many election timeouts without a change, addresses that do not answer count as stale. */
-    private static final int GONE_AFTER = 5;
+    private static final int STALE_AFTER_TIMEOUTS = 5;
 
     private final MusterConfig config;
     private final boolean joins;
@@ -102,7 +102,7 @@ public final class ClusterFormation implements StartupPhase {
     void ask(long time) {
         now = time;
         List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
-        if (heard.values().removeIf(answer -> now - answer.at > LASTS_NANOS) || found != null) {
+        if (heard.values().removeIf(answer -> now - answer.at > ANSWER_TTL_NANOS) || found != null) {
             changedAt = now;
         }
         if (found != null) {
@@ -125,7 +125,7 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     @Override
-    public Optional<NodeStorage.Origin> turn(long time) {
+    public Optional<NodeStorage.Origin> poll(long time) {
         ask(time);
         if (joins) {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
@@ -156,7 +156,7 @@ public final class ClusterFormation implements StartupPhase {
         int count = initialVoters().size();
         boolean all = silent().isEmpty();
         return config.peers().discovered()
-                ? (all || restIsGone())
+                ? (all || mayIgnoreSilentAddresses())
                         && isListed()
                         && count == config.peers().bootstrapExpect()
                         && heard.values().stream().allMatch(answer -> answer.counts == 0 || answer.counts == count)
@@ -166,8 +166,8 @@ public final class ClusterFormation implements StartupPhase {
     /**
      * Returns whether to ignore the addresses that do not answer. They must be a minority, or two clusters could form.
      */
-    private boolean restIsGone() {
-        long patience = GONE_AFTER * config.timing().electionTimeout().toNanos();
+    private boolean mayIgnoreSilentAddresses() {
+        long patience = STALE_AFTER_TIMEOUTS * config.timing().electionTimeout().toNanos();
         int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
         return now - changedAt > patience && 2 * initialVoters().size() > nodes;
     }
@@ -197,7 +197,7 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     @Override
-    public String missing() {
+    public String waitReason() {
         String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
         String refused = policy.rejections();
         if (joins) {
@@ -214,17 +214,17 @@ public final class ClusterFormation implements StartupPhase {
             return "MUSTER-1506 no node that answered has a cluster to join; to bootstrap one,"
                     + " muster.bootstrap.expect must give the number of initial voters"
                     + (open.isEmpty() ? "" : "; " + open)
-                    + trouble();
+                    + failureSuffix();
         }
         int count = initialVoters().size();
         return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + initialVoters()
                 + (count > expect ? "; that is too many to bootstrap a cluster: correct the key or the addresses" : "")
                 + (open.isEmpty() ? "" : "; " + open)
                 + (lookedUp && !isListed() ? "; the address of this node is not listed yet" : "")
-                + trouble();
+                + failureSuffix();
     }
 
-    private String trouble() {
+    private String failureSuffix() {
         return (discovery == null || discovery.failure().isEmpty() ? "" : "; " + discovery.failure())
                 + policy.rejections();
     }

@@ -81,7 +81,7 @@ public final class RestoreFormation implements StartupPhase {
     }
 
     @Override
-    public Optional<NodeStorage.Origin> turn(long now) {
+    public Optional<NodeStorage.Origin> poll(long now) {
         peers.ask(now);
         ClusterId running = peers.cluster();
         if (running.known()) {
@@ -92,7 +92,7 @@ public final class RestoreFormation implements StartupPhase {
             changed = false;
             changedAt = now;
             if (!different().isEmpty()) {
-                LOG.log(Level.ERROR, this::missing);
+                LOG.log(Level.ERROR, this::waitReason);
             }
         }
         boolean settled = rules.allNamed() || now - changedAt >= SETTLE.toNanos();
@@ -135,14 +135,14 @@ public final class RestoreFormation implements StartupPhase {
     }
 
     @Override
-    public String missing() {
+    public String waitReason() {
         if (!different().isEmpty()) {
             return "MUSTER-0753 the nodes " + different() + " hold another backup than this node, which has the "
                     + backup.description() + ": give all nodes the same file, and restart those that had another";
         }
         String awaited;
         if (needsAll() && !peers.complete()) {
-            awaited = peers.missing();
+            awaited = peers.waitReason();
         } else if (!preferred().isEmpty()) {
             awaited = "waiting for node '" + preferred().getFirst() + "' to restore it";
         } else {

@@ -12,8 +12,8 @@ public sealed interface StartupPhase extends Transport.Receiver permits ClusterF
      * @param now monotonic time in nanoseconds
      * @return how this node enters its cluster, or empty while it must wait
      */
-    Optional<NodeStorage.Origin> turn(long now);
+    Optional<NodeStorage.Origin> poll(long now);
 
     /** Describes what the node is waiting for. */
-    String missing();
+    String waitReason();
 }

@@ -50,7 +50,7 @@ public final class NodeSession {
     // A ring buffer of sequence numbers, stored negative while in use and positive once answered. Only a newer number
     // may overwrite a slot, so a late duplicate cannot mark another call as answered. Its blocks are allocated on first
     // use, because a node may have many idle groups.
-    private final AtomicReferenceArray<@Nullable AtomicLongArray> places = new AtomicReferenceArray<>(WINDOW / BLOCK);
+    private final AtomicReferenceArray<@Nullable AtomicLongArray> slots = new AtomicReferenceArray<>(WINDOW / BLOCK);
 
     NodeSession(long id) {
         this.id = id;
@@ -84,12 +84,12 @@ public final class NodeSession {
 
     private AtomicLongArray block(long number) {
         int at = (int) (number % WINDOW) / BLOCK;
-        AtomicLongArray block = places.get(at);
+        AtomicLongArray block = slots.get(at);
         if (block != null) {
             return block;
         }
         AtomicLongArray fresh = new AtomicLongArray(BLOCK);
-        AtomicLongArray other = places.compareAndExchange(at, null, fresh);
+        AtomicLongArray other = slots.compareAndExchange(at, null, fresh);
         return other == null ? fresh : other;
     }
 

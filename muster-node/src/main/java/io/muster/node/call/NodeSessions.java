@@ -15,7 +15,7 @@ public final class NodeSessions {
     private static final int REFUSED_MAX = 1 << 14;
 
     private final RandomGenerator random;
-    private final LinkedBlockingQueue<Drawn> refused = new LinkedBlockingQueue<>(REFUSED_MAX);
+    private final LinkedBlockingQueue<Allocation> refused = new LinkedBlockingQueue<>(REFUSED_MAX);
     private volatile NodeSession current;
 
     public NodeSessions(RandomGenerator random) {
@@ -33,21 +33,21 @@ public final class NodeSessions {
     }
 
     /** A command id and its session. */
-    public record Drawn(NodeSession session, CommandId id) {}
+    public record Allocation(NodeSession session, CommandId id) {}
 
     /** Allocates a unique command id. */
-    public Drawn draw() {
+    public Allocation allocate() {
         while (true) {
             NodeSession session = current;
             if (session.state != NodeSession.State.GONE) {
                 long number = session.draw();
                 if (number != 0) {
-                    return new Drawn(session, new CommandId(session.id, number));
+                    return new Allocation(session, new CommandId(session.id, number));
                 }
                 session.advance();
                 number = session.draw();
                 if (number != 0) {
-                    return new Drawn(session, new CommandId(session.id, number));
+                    return new Allocation(session, new CommandId(session.id, number));
                 }
             }
             replace(session);
@@ -56,26 +56,26 @@ public final class NodeSessions {
 
     /** Records a call that was refused before it reached the loop. A retryable id stays reserved for a while. */
     public void refused(@Nullable NodeSession session, CommandId id, boolean retryable) {
-        if (session != null && !(retryable && refused.offer(new Drawn(session, id)))) {
+        if (session != null && !(retryable && refused.offer(new Allocation(session, id)))) {
             session.resolve(id.sequence());
         }
     }
 
     /** Drains the ids that {@link #refused} has recorded. */
-    public void takeRefused(Consumer<Drawn> scheduler) {
-        for (Drawn next = refused.poll(); next != null; next = refused.poll()) {
+    public void takeRefused(Consumer<Allocation> scheduler) {
+        for (Allocation next = refused.poll(); next != null; next = refused.poll()) {
             scheduler.accept(next);
         }
     }
 
     /** Allocates a command id and marks it as used, so that any later call with it counts as a retry. */
-    public Drawn drawForUse() {
-        Drawn drawn = draw();
-        boolean first = drawn.session().claim(drawn.id().sequence());
+    public Allocation allocateAndClaim() {
+        Allocation allocation = allocate();
+        boolean first = allocation.session().claim(allocation.id().sequence());
         if (!first) {
-            throw new IllegalStateException("number " + drawn.id() + " was used before it was drawn");
+            throw new IllegalStateException("number " + allocation.id() + " was used before it was drawn");
         }
-        return drawn;
+        return allocation;
     }
 
     private synchronized void replace(NodeSession used) {

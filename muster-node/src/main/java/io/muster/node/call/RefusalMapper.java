@@ -79,7 +79,7 @@ public final class RefusalMapper {
     }
 
     /** Copies a refusal for another call that fails for the same reason. */
-    public static MusterException again(
+    public static MusterException copyFor(
             MusterException refusal, String how, @Nullable CommandId id, Duration election) {
         String text = text(refusal);
         int end = text.lastIndexOf(" [command ");
@@ -87,15 +87,15 @@ public final class RefusalMapper {
     }
 
     private static MusterException parse(String text, String who, @Nullable CommandId id, Duration election) {
-        String said = who + text;
+        String message = who + text;
         if (text.startsWith(OverloadedException.CODE)) {
-            return new OverloadedException(said, SOON, id);
+            return new OverloadedException(message, SOON, id);
         }
         if (text.startsWith(CommandRejectedException.CODE)) {
             CommandRejectedException.Reason reason = text.contains(CommandRejectedException.Reason.NOT_ENCODABLE.name())
                     ? CommandRejectedException.Reason.NOT_ENCODABLE
                     : CommandRejectedException.Reason.TOO_LARGE;
-            return new CommandRejectedException(reason, said, id);
+            return new CommandRejectedException(reason, message, id);
         }
         for (MembershipException.Reason reason : MembershipException.Reason.values()) {
             String start = MembershipException.CODE + " " + reason + ": ";
@@ -105,12 +105,12 @@ public final class RefusalMapper {
         }
         for (StorageException.Reason reason : StorageException.Reason.values()) {
             if (text.startsWith(reason.code())) {
-                return new StorageException(reason, Outcome.DEFINITE, said, id);
+                return new StorageException(reason, Outcome.DEFINITE, message, id);
             }
         }
         if (text.startsWith(NoQuorumException.CODE) || text.startsWith(NotLeaderException.CODE)) {
-            return new NoQuorumException(said, election, id);
+            return new NoQuorumException(message, election, id);
         }
-        return new NotReadyException(Phase.RUNNING, said, id);
+        return new NotReadyException(Phase.RUNNING, message, id);
     }
 }

@@ -117,7 +117,7 @@ public final class GroupHandle implements Group {
 
     @Override
     public CommandId newCommand() {
-        return sessions.draw().id();
+        return sessions.allocate().id();
     }
 
     @Override
@@ -198,8 +198,8 @@ public final class GroupHandle implements Group {
 
     private Name name(@Nullable CommandId given) {
         if (given == null) {
-            NodeSessions.Drawn drawn = sessions.drawForUse();
-            return new Name(drawn.session(), drawn.id(), true);
+            NodeSessions.Allocation allocation = sessions.allocateAndClaim();
+            return new Name(allocation.session(), allocation.id(), true);
         }
         NodeSession current = sessions.current();
         if (current.id != given.session()) {

@@ -57,7 +57,7 @@ public final class GroupReads {
     private final Supplier<@Nullable MusterException> refusal;
     private final @Nullable StepObserver observer;
     private final AtomicLong leaseRenewed = new AtomicLong(Long.MIN_VALUE);
-    private final AtomicLong levelRenewed = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong confirmationRenewed = new AtomicLong(Long.MIN_VALUE);
 
     /**
      * Creates the read path of a group.
@@ -123,7 +123,7 @@ public final class GroupReads {
                         case LINEARIZABLE -> false;
                         case LEASE -> leased();
                         case SESSION -> readLeases.known() && caughtUp();
-                        case BOUNDED -> young();
+                        case BOUNDED -> isFreshEnough();
                         case LOCAL -> true;
                     };
         }
@@ -155,14 +155,14 @@ public final class GroupReads {
             return there;
         }
 
-        private boolean young() {
+        private boolean isFreshEnough() {
             if (!readLeases.known()) {
                 return false;
             }
             long caughtUpAt = readLeases.caughtUpAt();
             long left = caughtUpAt + maxNanos - environment.nanoTime();
             if (left > 0 && left < maxNanos / 2) {
-                renew(ReadCall.Need.QUORUM, levelRenewed, caughtUpAt);
+                renew(ReadCall.Need.QUORUM, confirmationRenewed, caughtUpAt);
             }
             ends = true;
             until = caughtUpAt + maxNanos;
@@ -193,7 +193,7 @@ public final class GroupReads {
         }
 
         /** Checks the lease or the staleness bound again after the query, because this thread may have been paused. */
-        boolean stillTrue() {
+        boolean isStillValid() {
             if (ends) {
                 outlived = level == Consistency.LEASE && lease() == null;
                 boolean old = level == Consistency.BOUNDED && until - environment.nanoTime() <= 0;
@@ -209,7 +209,7 @@ public final class GroupReads {
         }
 
         /** Counts a failed read and returns the exception for its caller. */
-        MusterException told(MusterException failure) {
+        MusterException toCallerFailure(MusterException failure) {
             metrics.readFailed();
             boolean late = failure instanceof ReadTimeoutException || failure instanceof NoQuorumException;
             if (!late || (level != Consistency.SESSION && level != Consistency.BOUNDED)) {
@@ -247,11 +247,11 @@ public final class GroupReads {
                     await(reading.ask(new CallFuture<>(environment), true), reading.deadline);
                 }
                 T answer = reading.answer();
-                if (reading.stillTrue()) {
+                if (reading.isStillValid()) {
                     return answer;
                 }
             } catch (MusterException e) {
-                throw reading.told(e);
+                throw reading.toCallerFailure(e);
             }
         }
     }
@@ -343,7 +343,7 @@ public final class GroupReads {
         try {
             if (proven || reading.mayRead()) {
                 T answer = reading.answer();
-                if (reading.stillTrue()) {
+                if (reading.isStillValid()) {
                     result.complete(answer);
                     return;
                 }
@@ -355,7 +355,7 @@ public final class GroupReads {
     }
 
     private static void fail(Reading<?> reading, CompletableFuture<?> result, Throwable failure) {
-        result.completeExceptionally(failure instanceof MusterException ours ? reading.told(ours) : failure);
+        result.completeExceptionally(failure instanceof MusterException ours ? reading.toCallerFailure(ours) : failure);
     }
 
     /** Unwraps the failure of an earlier stage. */

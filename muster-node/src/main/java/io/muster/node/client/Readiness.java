@@ -119,7 +119,7 @@ public final class Readiness {
         }
         Membership.Member own = report.members().member(context.self());
         boolean refills = own != null
-                && (MemberInfo.of(own).rises()
+                && (MemberInfo.of(own).awaitsPromotion()
                         || !context.peerAdmission()
                                 .bootstraps(0, MemberInfo.of(own).data())
                         || (refilling.contains(state)
@@ -147,7 +147,7 @@ public final class Readiness {
         if (noSegment != null) {
             return Reason.of(noSegment);
         }
-        return health.room() == LogSpace.NONE
+        return health.logSpace() == LogSpace.NONE
                 ? new Reason("MUSTER-0201", "log writes have not resumed since the disk filled up")
                 : null;
     }

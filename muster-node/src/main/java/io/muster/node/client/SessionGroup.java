@@ -110,11 +110,11 @@ final class SessionGroup implements Group {
     }
 
     /** Runs a query and records the applied index, which cannot change while the shared lock is held. */
-    private final class Noting<T extends @Nullable Object> implements Supplier<T> {
+    private final class RecordingQuery<T extends @Nullable Object> implements Supplier<T> {
         private final Supplier<T> query;
         private volatile long index;
 
-        Noting(Supplier<T> query) {
+        RecordingQuery(Supplier<T> query) {
             this.query = query;
         }
 
@@ -127,24 +127,24 @@ final class SessionGroup implements Group {
 
     @Override
     public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
-        Noting<T> noting = new Noting<>(query);
+        RecordingQuery<T> recording = new RecordingQuery<>(query);
         Optional<SessionToken> presented = session.token(name());
         try {
-            T answer = reads.read(options, seen(), noting);
-            saw(noting.index);
+            T answer = reads.read(options, seen(), recording);
+            saw(recording.index);
             return answer;
-        } catch (SessionTokenException madeUp) {
+        } catch (SessionTokenException invalid) {
             // Drops the invalid token, so that the client's next call does not fail too.
             presented.ifPresent(session::forget);
-            throw madeUp;
+            throw invalid;
         }
     }
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
-        Noting<T> noting = new Noting<>(query);
-        return reads.readAsync(options, seen(), noting).thenApply(answer -> {
-            saw(noting.index);
+        RecordingQuery<T> recording = new RecordingQuery<>(query);
+        return reads.readAsync(options, seen(), recording).thenApply(answer -> {
+            saw(recording.index);
             return answer;
         });
     }

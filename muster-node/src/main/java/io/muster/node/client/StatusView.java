@@ -117,8 +117,8 @@ public final class StatusView {
 
     /** Returns how long the applied index has been behind the leader's commit index. */
     private static long lagMillis(PublishedStatus seen, GroupStateMachine state, long now) {
-        boolean level = state.applied() >= seen.lag().upTo();
-        return level ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
+        boolean caughtUp = state.applied() >= seen.lag().upTo();
+        return caughtUp ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
     }
 
     /** Returns why this node is not ready by the configured standard, or null if it is ready. */
@@ -173,7 +173,7 @@ public final class StatusView {
                 lagMillis(seen, state, now),
                 threads.loop().idleNanos(now) / 1_000_000,
                 threads.log().busyNanos(now) / 1_000_000,
-                stuckest(now) / 1_000_000,
+                longestApplierStall(now) / 1_000_000,
                 reason(seen, state, now),
                 node.failure(),
                 warning(seen, state, now));
@@ -187,7 +187,7 @@ public final class StatusView {
                 : warning;
     }
 
-    private long stuckest(long now) {
+    private long longestApplierStall(long now) {
         long most = 0;
         for (Worker applier : threads.appliers()) {
             most = Math.max(most, applier.busyNanos(now));

@@ -41,7 +41,7 @@ public final class Watches implements Conditions {
     private final NodeEnvironment environment;
     private final NoticeHub notices;
     private final Queue<Watch<?>> open = new ConcurrentLinkedQueue<>();
-    private final Semaphore places = new Semaphore(OPEN_MAX);
+    private final Semaphore permits = new Semaphore(OPEN_MAX);
     private volatile GroupView view;
     private volatile @Nullable MusterException closed;
 
@@ -95,7 +95,7 @@ public final class Watches implements Conditions {
             open.removeIf(watch -> {
                 boolean over = watch.over(now);
                 if (over) {
-                    places.release();
+                    permits.release();
                 }
                 return over;
             });
@@ -122,7 +122,7 @@ public final class Watches implements Conditions {
     }
 
     private <T> CompletableFuture<T> await(Watch<T> watch) {
-        if (!places.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             return CompletableFuture.failedFuture(new OverloadedException(
                     "the list of conditions that are waited for in group " + group, Duration.ofMillis(100), null));
         }

@@ -42,7 +42,7 @@ public final class DivergenceDetector {
 
     private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
     // The peers that differed when they were compared last.
-    private final Set<Long> dissenters = new TreeSet<>();
+    private final Set<Long> differingPeers = new TreeSet<>();
     private Payload encodedMembers = Payload.EMPTY;
     private Membership members = Membership.NONE;
     private @Nullable StateRepair repair;
@@ -87,7 +87,7 @@ public final class DivergenceDetector {
     public void onRestored(long logMillis) {
         this.logMillis = logMillis;
         history.restart(logMillis);
-        dissenters.clear();
+        differingPeers.clear();
         repair = null;
         quarantined = false;
         difference = null;
@@ -218,14 +218,14 @@ public final class DivergenceDetector {
                     differing.put(each.getKey(), theirs);
                 }
             } else if (theirs != null && mine.stateAgrees(theirs) && mine.index() >= differsAt) {
-                dissenters.remove(each.getKey());
+                differingPeers.remove(each.getKey());
             }
         }
-        dissenters.retainAll(reports.keySet());
-        dissenters.addAll(differing.keySet());
+        differingPeers.retainAll(reports.keySet());
+        differingPeers.addAll(differing.keySet());
         if (!differing.isEmpty()) {
             onDifference(own, differing);
-        } else if (dissenters.isEmpty()) {
+        } else if (differingPeers.isEmpty()) {
             quarantined = false;
             difference = null;
         }

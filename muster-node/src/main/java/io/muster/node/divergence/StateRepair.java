@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateRepair {
     private static final int ATTEMPTS_MAX = 6;
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final long PATIENCE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long TIMEOUT_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
     private final DivergenceContext context;
     private final ComparedState state;
     private final List<Long> donors;
     private final List<Entry> retained = new ArrayList<>();
     private long retainedBytes;
-    private long patience = PATIENCE_NANOS / 2;
+    private long timeoutNanos = TIMEOUT_NANOS / 2;
     private int attempts;
     private boolean oversized;
     private long transfer;
@@ -45,7 +45,7 @@ final class StateRepair {
     void start() {
         attempts++;
         // A donor encodes its state before it answers, which takes long for a large one.
-        patience = Math.min(2 * patience, PATIENCE_NANOS_MAX);
+        timeoutNanos = Math.min(2 * timeoutNanos, TIMEOUT_NANOS_MAX);
         transfer = context.now();
         least = state.lastIndex();
         retained.clear();
@@ -100,7 +100,7 @@ final class StateRepair {
         if (bytes != null && !bytes.hasRemaining()) {
             return;
         }
-        if (context.now() - askedAt > patience) {
+        if (context.now() - askedAt > timeoutNanos) {
             start();
         } else if (bytes == null && !oversized) {
             // The donor may not have reached the index when it was asked first.

@@ -50,7 +50,7 @@ public final class NodeHealth {
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
     private volatile boolean stopAnnounced;
     private volatile @Nullable Missing missing;
-    private volatile LogSpace room = LogSpace.AMPLE;
+    private volatile LogSpace logSpace = LogSpace.AMPLE;
     private volatile @Nullable String warning;
     private volatile @Nullable String damage;
     private volatile @Nullable String lowDisk;
@@ -104,13 +104,13 @@ public final class NodeHealth {
     }
 
     /** Returns the log's free space. It is LOW only while the next segment cannot be allocated. */
-    public LogSpace room() {
-        LogSpace seen = room;
+    public LogSpace logSpace() {
+        LogSpace seen = logSpace;
         return seen == LogSpace.LOW && missing == null ? LogSpace.AMPLE : seen;
     }
 
-    public void room(LogSpace is) {
-        room = is;
+    public void logSpace(LogSpace is) {
+        logSpace = is;
     }
 
     /**
@@ -120,7 +120,7 @@ public final class NodeHealth {
      */
     public @Nullable StorageException full(@Nullable CommandId id, BooleanSupplier busy) {
         Missing why = missing;
-        return why == null || (room == LogSpace.AMPLE && !busy.getAsBoolean())
+        return why == null || (logSpace == LogSpace.AMPLE && !busy.getAsBoolean())
                 ? null
                 : new StorageException(why.reason, Outcome.DEFINITE, why.text, id);
     }
@@ -173,26 +173,27 @@ public final class NodeHealth {
     }
 
     private static String text(Part part, Throwable thrown) {
-        String said = thrown.getMessage() == null ? thrown.getClass().getName() : thrown.getMessage();
+        String message = thrown.getMessage() == null ? thrown.getClass().getName() : thrown.getMessage();
         return switch (thrown) {
             case MusterException ours -> String.valueOf(ours.getMessage());
             case LogFailedException failed
             when failed.full() ->
-                StorageException.Reason.DISK_FULL.code() + " the disk is full: " + said
+                StorageException.Reason.DISK_FULL.code() + " the disk is full: " + message
                         + ". Nothing that was acknowledged is lost: free some space there, then restart this node";
             // A thread may hit a deleted file before the periodic check detects it.
             case RuntimeException failed
             when part == Part.LOG && missesFile(failed) ->
                 StorageException.Reason.FAILED.code()
-                        + " a file of the data directory was deleted or moved while the node was running: " + said
+                        + " a file of the data directory was deleted or moved while the node was running: " + message
                         + ". Stop the node, then move the directory back or start with an empty one";
-            case LogFailedException failed -> StorageException.Reason.FAILED.code() + " the log has failed: " + said;
-            case LogDamagedException damaged -> StorageException.Reason.CORRUPT.code() + " the log is damaged: " + said;
+            case LogFailedException failed -> StorageException.Reason.FAILED.code() + " the log has failed: " + message;
+            case LogDamagedException damaged ->
+                StorageException.Reason.CORRUPT.code() + " the log is damaged: " + message;
             case SnapshotDamagedException damaged ->
-                StorageException.Reason.CORRUPT.code() + " a snapshot is damaged: " + said
+                StorageException.Reason.CORRUPT.code() + " a snapshot is damaged: " + message
                         + ". Restart this node: it gets its data from the others";
             case InvariantViolation broken ->
-                "MUSTER-9001 a safety rule is broken, this node stops taking part: " + said;
+                "MUSTER-9001 a safety rule is broken, this node stops taking part: " + message;
             default ->
                 "MUSTER-9002 "
                         + switch (part) {

@@ -22,7 +22,7 @@ public final class TickClock {
      * How long a voter refuses votes after a heartbeat that requests a lease. It is not configurable, because the
      * leader relies on all members using the same value.
      */
-    public static final Duration BINDING = Duration.ofMillis(250);
+    public static final Duration LEASE_PROMISE = Duration.ofMillis(250);
 
     private final long startNanos;
     private final long tickNanos;
@@ -41,7 +41,7 @@ public final class TickClock {
     }
 
     /** Returns whether the loop paused for an election timeout between two ticks. {@code before} is 0 at the start. */
-    public boolean stoodStill(long before, long next) {
+    public boolean wasPaused(long before, long next) {
         return before != 0 && next - before >= electionTicks;
     }
 
@@ -64,13 +64,13 @@ public final class TickClock {
         int election = ticks(timing.electionTimeout().toNanos());
         int jitter = (int) Math.ceil(election * timing.electionJitter());
         // Rounds safely: down for the leader's lease, and one tick up for voters, who may hear of it late in a tick.
-        long lease = Math.max(0, BINDING.minus(timing.clockDrift()).toNanos()) / tickNanos;
+        long lease = Math.max(0, LEASE_PROMISE.minus(timing.clockDrift()).toNanos()) / tickNanos;
         return new ElectionTiming(
                 ticks(timing.heartbeatInterval().toNanos()),
                 election,
                 jitter,
                 patience,
-                ticks(BINDING.toNanos()) + 1,
+                ticks(LEASE_PROMISE.toNanos()) + 1,
                 (int) lease);
     }
 

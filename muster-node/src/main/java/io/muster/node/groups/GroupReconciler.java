@@ -98,39 +98,39 @@ public final class GroupReconciler {
     private final GroupFactory factory;
     private final GroupTable table;
     private final GroupCatalog catalog;
-    private final LocalGroup list;
+    private final LocalGroup catalogGroup;
     private final NodeStorage storage;
     private final Map<String, Supplier<CommandHandler>> kinds;
     private final TreeMap<Integer, CreatedGroup> createdGroups = new TreeMap<>();
     private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
     // The ids of stored groups that have not been matched with the catalog yet.
     private final Set<Integer> stored;
-    private final long patience;
+    private final long timeoutNanos;
     private @Nullable CompletableFuture<Boolean> asked;
     private boolean caughtUp;
     private boolean more;
     private long seen = -1;
     private long followAt;
-    private Set<String> quarantined = Set.of();
+    private Set<String> misaligned = Set.of();
 
-    /** Creates a reconciler. {@code list} is the group that replicates the catalog. */
+    /** Creates a reconciler. {@code catalogGroup} is the group that replicates the catalog. */
     public GroupReconciler(
             GroupFactory factory,
             GroupTable table,
             GroupCatalog catalog,
-            LocalGroup list,
+            LocalGroup catalogGroup,
             NodeStorage storage,
             Map<String, Supplier<CommandHandler>> kinds) {
         this.factory = factory;
         this.table = table;
         this.catalog = catalog;
-        this.list = list;
+        this.catalogGroup = catalogGroup;
         this.storage = storage;
         this.kinds = kinds;
         this.stored = new TreeSet<>(storage.log().groups());
         stored.addAll(storage.snapshots().groups());
         stored.removeIf(id -> id >= 0);
-        this.patience = factory.config().timing().electionTimeout().toNanos();
+        this.timeoutNanos = factory.config().timing().electionTimeout().toNanos();
     }
 
     /** Starts and stops groups to match the catalog. Called on every tick. */
@@ -154,22 +154,22 @@ public final class GroupReconciler {
         }
         gone.forEach(created -> createdGroups.remove(created.id));
         if (followAt - now <= 0) {
-            followAt = now + patience;
-            follow();
+            followAt = now + timeoutNanos;
+            alignMembers();
         }
     }
 
     private boolean isCaughtUp() {
-        CompletableFuture<Boolean> question = asked;
+        CompletableFuture<Boolean> read = asked;
         if (caughtUp) {
             return true;
         }
-        if (question == null) {
-            ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(patience));
-            asked = SystemThreads.asSystem(() -> list.handle().readAsync(options, () -> true));
-        } else if (question.isDone()) {
+        if (read == null) {
+            ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(timeoutNanos));
+            asked = SystemThreads.asSystem(() -> catalogGroup.handle().readAsync(options, () -> true));
+        } else if (read.isDone()) {
             asked = null;
-            caughtUp = !question.isCompletedExceptionally();
+            caughtUp = !read.isCompletedExceptionally();
             if (caughtUp) {
                 table.known();
             }
@@ -213,7 +213,7 @@ public final class GroupReconciler {
         if (ends && !created.ending) {
             created.ending = true;
             // This node may have granted a lease just before it restarted.
-            created.reportAt = now + TickClock.BINDING.toNanos();
+            created.reportAt = now + TickClock.LEASE_PROMISE.toNanos();
         }
     }
 
@@ -285,7 +285,7 @@ public final class GroupReconciler {
             return;
         }
         created.opened = true;
-        look(created, group.restored);
+        readConfiguration(created, group.restored);
         if (created.ending) {
             return;
         }
@@ -312,15 +312,15 @@ public final class GroupReconciler {
         Status status = localGroup.driver().snapshot().status();
         // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
         PublishedStatus known = status.membership().members().isEmpty()
-                ? list.driver().snapshot()
+                ? catalogGroup.driver().snapshot()
                 : localGroup.driver().snapshot();
         for (Membership.Member member : known.status().membership().members()) {
             if (factory.node().connected(member.key())) {
-                localGroup.driver().hear(new Input.PeerReachable(member.key()));
+                localGroup.driver().onPeerChange(new Input.PeerReachable(member.key()));
             }
             if (factory.view().reached(known, member.key())) {
                 // Existing groups got this event when the peer became responsive.
-                localGroup.driver().hear(new Input.PeerSilent(member.key(), false));
+                localGroup.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
             }
         }
         factory.node().membersChanged();
@@ -331,7 +331,7 @@ public final class GroupReconciler {
         return factory.config().node().id();
     }
 
-    private static void look(CreatedGroup created, Restored restored) {
+    private static void readConfiguration(CreatedGroup created, Restored restored) {
         SnapshotMark snapshot = restored.snapshot();
         if (!restored.configs().isEmpty()) {
             Entry newest = restored.configs().getLast();
@@ -354,13 +354,13 @@ public final class GroupReconciler {
         }
         if (localGroup != null) {
             stop(created, localGroup);
-            created.reportAt = now + TickClock.BINDING.toNanos();
+            created.reportAt = now + TickClock.LEASE_PROMISE.toNanos();
         }
         GroupCatalog.Listed entry = catalog.groups().get(created.name);
         boolean listed = entry != null && entry.id() == created.id;
         if (entry != null && listed && !entry.left().contains(factory.node().self())) {
             if (created.reportAt - now <= 0) {
-                created.reportAt = now + patience;
+                created.reportAt = now + timeoutNanos;
                 report(created);
             }
             return false;
@@ -383,7 +383,7 @@ public final class GroupReconciler {
                 created.configured.index(),
                 created.members.toArray());
         // The result is ignored, because a lost report is repeated.
-        var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
+        var unused = catalogGroup.handle().writeAsync(order, Duration.ofNanos(timeoutNanos));
     }
 
     private void stop(CreatedGroup created, LocalGroup localGroup) {
@@ -408,8 +408,8 @@ public final class GroupReconciler {
      * Aligns the members of the groups that this node leads with those of the catalog, if a difference persists. A
      * group misses a membership change while it is being created or has no leader.
      */
-    private void follow() {
-        Status model = list.driver().snapshot().status();
+    private void alignMembers() {
+        Status model = catalogGroup.driver().snapshot().status();
         if (model.leader() == 0 || model.committed().electorate().joint()) {
             return;
         }
@@ -426,11 +426,11 @@ public final class GroupReconciler {
             AdminRequest adminRequest = AdminRequest.towards(group.membership(), model.committed());
             if (!adminRequest.changes().isEmpty()) {
                 differ.add(created.name);
-                if (quarantined.contains(created.name)) {
+                if (misaligned.contains(created.name)) {
                     localGroup.driver().coordinator().ask(adminRequest, refusal -> {});
                 }
             }
         }
-        quarantined = differ;
+        misaligned = differ;
     }
 }

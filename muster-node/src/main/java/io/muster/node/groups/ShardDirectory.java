@@ -141,7 +141,7 @@ public final class ShardDirectory {
         PublishedStatus members = cluster.driver().snapshot();
         for (Membership.Member member : members.status().membership().members()) {
             if (node.view().reached(members, member.key())) {
-                shard.driver().hear(new Input.PeerSilent(member.key(), false));
+                shard.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
             }
         }
         node.node().membersChanged();

@@ -14,13 +14,13 @@ public final class ApplyLag {
      */
     private static final int GRAIN = 16;
 
-    private static final long IN_TOUCH = Long.MIN_VALUE;
+    private static final long IN_CONTACT = Long.MIN_VALUE;
 
     // Unapplied commits, oldest first. They remain valid when the leader changes.
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
-    // The last tick at which this node counts as out of contact with the leader, or {@link #IN_TOUCH}.
-    private long awayUntil = IN_TOUCH;
+    // The last tick at which this node counts as out of contact with the leader, or {@link #IN_CONTACT}.
+    private long awayUntil = IN_CONTACT;
     private long owed;
 
     /** Unapplied entries up to an index, and the time at which the first was known to be committed. */
@@ -46,7 +46,7 @@ public final class ApplyLag {
      * Removes the request to quiesce from a heartbeat that may be stale. A quiescent follower counts as in contact, and
      * would never learn which commits it has missed.
      */
-    Message doubted(Message message, long tick) {
+    Message withoutStaleQuiesce(Message message, long tick) {
         if (tick > awayUntil || !(message instanceof Message.Heartbeat beat)) {
             return message;
         }
@@ -64,8 +64,8 @@ public final class ApplyLag {
 
     /** Records the last contact with a leader and its commit index. See {@link #update} for {@code current}. */
     void heard(long tick, long committed, boolean current) {
-        if (awayUntil != IN_TOUCH && tick > awayUntil && current) {
-            awayUntil = IN_TOUCH;
+        if (awayUntil != IN_CONTACT && tick > awayUntil && current) {
+            awayUntil = IN_CONTACT;
             owed = Math.max(owed, committed);
         }
     }
@@ -90,7 +90,7 @@ public final class ApplyLag {
             boolean near = now - missing.getLast().since <= (now - missing.getFirst().since) / GRAIN;
             missing.add(new Missing(committed, near ? missing.removeLast().since : now));
         }
-        boolean back = caughtUp && awayUntil == IN_TOUCH && applied >= owed;
+        boolean back = caughtUp && awayUntil == IN_CONTACT && applied >= owed;
         return missing.isEmpty()
                 ? new Seen(0, 0, back)
                 : new Seen(missing.getFirst().since, missing.getLast().upTo, back);

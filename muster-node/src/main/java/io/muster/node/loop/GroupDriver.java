@@ -81,7 +81,7 @@ public final class GroupDriver {
     private long applying;
     private boolean busy;
     /** This group's array index in the {@link GroupScheduler}. */
-    int place;
+    int schedulerIndex;
 
     public GroupDriver(GroupContext groupContext, GroupOutlets outlets) {
         this.groupContext = groupContext;
@@ -258,18 +258,18 @@ public final class GroupDriver {
         // A stopping node has just transferred leadership, and would refuse all writes.
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
-        if (!late && fence.hears(message)) {
-            step(new Input.Received(publisher.lag().doubted(message, outlets.tick())));
+        if (!late && fence.accepts(message)) {
+            step(new Input.Received(publisher.lag().withoutStaleQuiesce(message, outlets.tick())));
         }
     }
 
     /** Passes a change in a peer's reachability to the replica. */
-    public void hear(Input input) {
+    public void onPeerChange(Input input) {
         step(input);
     }
 
     /** Tells the replica that the event loop was paused since the given tick, so the next messages may be stale. */
-    void stoodStill(long since) {
+    void onPause(long since) {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(groupContext.node().self())) {
             publisher.onPause(since, outlets.tick());
@@ -341,7 +341,7 @@ public final class GroupDriver {
             }
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
             case Call.SnapshotAsk ask -> stateTraffic.onSnapshotRequest(peer, ask, leadership.leads(), steps.frozen());
-            case Call.SnapshotPiece piece -> outlets.pieces().offer(new SnapshotTask.Arrived(peer, piece));
+            case Call.SnapshotPiece piece -> outlets.chunks().offer(new SnapshotTask.Arrived(peer, piece));
             case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
             case DirectCall direct -> throw new IllegalArgumentException("a direct call belongs to no group");
         }
@@ -381,15 +381,15 @@ public final class GroupDriver {
         boolean more = true;
         while (more) {
             proposals.updatePause(now, leadership.leads());
-            calls.turn(now);
+            calls.retryUnblocked(now);
             proposals.flush(replica.isSyncing(), outlets.tick());
-            reads.turn(now);
+            reads.sendRequests(now);
             // Published before any message is sent: lease reads must see every announced commit, and must stop before a
             // vote or a transfer is sent.
             readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();
             for (int i = 0; i < asked.size(); i++) {
-                carryOut(asked.get(i));
+                execute(asked.get(i));
             }
             more = !asked.isEmpty();
         }
@@ -408,14 +408,14 @@ public final class GroupDriver {
                 : replica.due();
     }
 
-    private void carryOut(Effect effect) {
+    private void execute(Effect effect) {
         switch (effect) {
             case Write write -> {
                 leadership.onWrite(write);
                 outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
-                if (fence.says(send.message())) {
+                if (fence.maySend(send.message())) {
                     outlets.send(send.message());
                 }
             }

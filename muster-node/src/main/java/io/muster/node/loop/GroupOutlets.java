@@ -23,7 +23,7 @@ interface GroupOutlets {
     Mailbox<SnapshotTask> snapshotWorker();
 
     /** Returns the mailbox for received snapshot chunks. */
-    Mailbox<SnapshotTask.Arrived> pieces();
+    Mailbox<SnapshotTask.Arrived> chunks();
 
     /** Sends a Raft message to a peer. */
     void send(Message message);

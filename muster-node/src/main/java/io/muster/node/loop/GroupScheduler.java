@@ -41,7 +41,7 @@ final class GroupScheduler {
             added.sort(Comparator.comparingInt(GroupDriver::id));
             groups = added.toArray(GroupDriver[]::new);
             added.clear();
-            place();
+            reindex();
         }
     }
 
@@ -51,14 +51,14 @@ final class GroupScheduler {
         groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);
         busy.remove(group);
         next = 0;
-        place();
+        reindex();
     }
 
     /** Renumbers the groups. Their due ticks are lost, so all get the next tick. */
-    private void place() {
+    private void reindex() {
         due = new long[groups.length];
         for (int i = 0; i < groups.length; i++) {
-            groups[i].place = i;
+            groups[i].schedulerIndex = i;
         }
     }
 
@@ -117,7 +117,7 @@ final class GroupScheduler {
         for (int i = 0; i < all.size(); i++) {
             GroupDriver group = all.get(i);
             group.finish();
-            due[group.place] = group.due();
+            due[group.schedulerIndex] = group.due();
             term = Math.max(term, group.snapshot().status().term());
         }
         all.clear();

@@ -48,7 +48,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** Returns the key of the peer that the event concerns. */
         long peer();
 
-        record Said(Message message) implements Arrival {
+        record RaftMessage(Message message) implements Arrival {
             @Override
             public long peer() {
                 return message.from();
@@ -104,7 +104,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private Mailbox<LogTask> log;
     private ApplierPool appliers = ApplierPool.NONE;
     private Mailbox<SnapshotTask> snapshotWorker;
-    private Mailbox<SnapshotTask.Arrived> pieces;
+    private Mailbox<SnapshotTask.Arrived> chunks;
     private @Nullable RequestRouter router;
     private long tick;
     private long now;
@@ -117,14 +117,14 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, wakeSignal);
         this.log = new Mailbox<>(LogTask.class, 1, wakeSignal);
         this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, wakeSignal);
-        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 1, wakeSignal);
+        this.chunks = new Mailbox<>(SnapshotTask.Arrived.class, 1, wakeSignal);
         wakeSignal.wakeBy(transport::wakeup);
     }
 
     /** Sets the mailboxes of the log, applier and snapshot threads. Must be called before the loop starts. */
     public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker worker) {
         snapshotWorker = worker.tasks();
-        pieces = worker.pieces();
+        chunks = worker.chunks();
         log = logTasks;
         appliers = applying;
     }
@@ -203,7 +203,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             Arrival arrival = arrived.get(i);
             if (supervisor.mayCount(arrival.peer())) {
                 handle(arrival);
-            } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.Said)) {
+            } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.RaftMessage)) {
                 // Messages may be dropped at the limit, but connection events must be kept.
                 held.add(arrival);
             }
@@ -216,8 +216,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         if (next != tick) {
             long before = tick;
             tick = next;
-            if (clock.stoodStill(before, next)) {
-                groups.forEach(group -> group.stoodStill(before));
+            if (clock.wasPaused(before, next)) {
+                groups.forEach(group -> group.onPause(before));
             }
             supervisor.ticked(nowNanos);
             groups.tick(tick);
@@ -226,7 +226,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     private void handle(Arrival arrival) {
         switch (arrival) {
-            case Arrival.Said(Message message) -> {
+            case Arrival.RaftMessage(Message message) -> {
                 GroupDriver group = groups.find(message.group());
                 if (group != null) {
                     group.received(message);
@@ -239,11 +239,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
                     group.received(peer, call);
                 }
             }
-            case Arrival.Up(long peer) -> groups.forEach(group -> group.hear(new Input.PeerReachable(peer)));
+            case Arrival.Up(long peer) -> groups.forEach(group -> group.onPeerChange(new Input.PeerReachable(peer)));
             case Arrival.Down(long peer, DisconnectReason reason) -> {
                 // A replaced connection proves that the peer is alive.
                 if (reason != DisconnectReason.REPLACED) {
-                    groups.forEach(group -> group.hear(new Input.PeerUnreachable(peer)));
+                    groups.forEach(group -> group.onPeerChange(new Input.PeerUnreachable(peer)));
                 }
             }
             case Arrival.CallsUp(long peer) -> groups.forEach(group -> group.callsConnected(peer));
@@ -313,7 +313,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public void onMessage(Message message) {
-        arrived.add(new Arrival.Said(message));
+        arrived.add(new Arrival.RaftMessage(message));
     }
 
     @Override
@@ -367,8 +367,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     }
 
     @Override
-    public Mailbox<SnapshotTask.Arrived> pieces() {
-        return pieces;
+    public Mailbox<SnapshotTask.Arrived> chunks() {
+        return chunks;
     }
 
     @Override

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class PendingReads {
-    private static final long PATIENCE_NANOS_MIN = Duration.ofMillis(50).toNanos();
+    private static final long RETRY_NANOS_MIN = Duration.ofMillis(50).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
     /** Reads that wait for an index to be applied. {@code asked} is the time of their ReadIndex request, if any. */
@@ -40,7 +40,7 @@ final class PendingReads {
     private final LongConsumer admitted;
     private final ReadLeases readLeases;
     private final Duration election;
-    private final long patience;
+    private final long retryNanos;
     private final Lane quorum;
     private final Lane leader;
     private final PriorityQueue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));
@@ -58,8 +58,8 @@ final class PendingReads {
         this.admitted = admitted;
         this.readLeases = readLeases;
         this.election = node.config().timing().electionTimeout();
-        this.patience = Math.max(
-                PATIENCE_NANOS_MIN, node.config().timing().heartbeatInterval().toNanos());
+        this.retryNanos = Math.max(
+                RETRY_NANOS_MIN, node.config().timing().heartbeatInterval().toNanos());
         this.quorum = new Lane(seed & ~1L, false);
         this.leader = new Lane(seed | 1L, true);
     }
@@ -84,7 +84,7 @@ final class PendingReads {
             return !fresh.isEmpty() || !asking.isEmpty();
         }
 
-        void turn(long now) {
+        void sendRequests(long now) {
             if (!asking.isEmpty()) {
                 if (askAgainAt - now <= 0) {
                     ask(now);
@@ -99,7 +99,7 @@ final class PendingReads {
         }
 
         private void ask(long now) {
-            askAgainAt = now + patience;
+            askAgainAt = now + retryNanos;
             lastId += 2;
             replica.accept(new Input.ReadAsked(lastId, byLease));
         }
@@ -169,9 +169,9 @@ final class PendingReads {
     }
 
     /** Starts the next round or repeats an overdue request, at the end of a loop iteration. */
-    void turn(long now) {
-        quorum.turn(now);
-        leader.turn(now);
+    void sendRequests(long now) {
+        quorum.sendRequests(now);
+        leader.sendRequests(now);
         readLeases.roundOpen(!quorum.asking.isEmpty());
     }
 

@@ -73,7 +73,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     private static boolean votes(Membership.Member member) {
-        return member.standing() == Standing.VOTER || MemberInfo.of(member).rises();
+        return member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion();
     }
 
     /**
@@ -164,8 +164,8 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return switch (change.kind()) {
             // Adding an existing member does not change its role.
             case ADD, ADD_LEARNER ->
-                present == Standing.GONE ? found.rising(change.kind() == MemberChange.Kind.ADD) : found;
-            case PROMOTE, DEMOTE -> found.rising(false);
+                present == Standing.GONE ? found.withPromotion(change.kind() == MemberChange.Kind.ADD) : found;
+            case PROMOTE, DEMOTE -> found.withPromotion(false);
             case REMOVE -> known;
         };
     }

@@ -36,8 +36,8 @@ final class Autopilot {
     private boolean keepsMembers;
     // The time at which the leader writes the known data directory ids to the configuration, even if some members have
     // not reported theirs.
-    private long nameAt;
-    private boolean naming;
+    private long recordIdsAt;
+    private boolean awaitsIds;
     // The configuration that was last checked for members to readmit.
     private Membership compared = Membership.NONE;
     private long comparedSince;
@@ -51,7 +51,7 @@ final class Autopilot {
     List<Membership.Change> due(Status seen, long now) {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.peerVersion() == peerVersion;
-        boolean patient = !naming || nameAt - now > 0;
+        boolean patient = !awaitsIds || recordIdsAt - now > 0;
         List<Membership.Change> gone = keepsMembers ? List.of() : dead.due(seen, now);
         if (seen.membershipIndex() > seen.commit()) {
             return List.of();
@@ -65,7 +65,7 @@ final class Autopilot {
         known = seen.membership();
         peerVersion = others.peerVersion();
         List<Membership.Change> due = new ArrayList<>();
-        present(seen, due);
+        addPromotionsAndAddresses(seen, due);
         again(seen.membership(), now, due);
         claims(seen.membership(), due);
         List<Membership.Change> all = completed(seen.membership(), due);
@@ -80,19 +80,20 @@ final class Autopilot {
     }
 
     /** Adds the promotions of learners that have caught up, and the updates of changed addresses. */
-    private void present(Status seen, List<Membership.Change> due) {
+    private void addPromotionsAndAddresses(Status seen, List<Membership.Change> due) {
         pending = false;
         for (Membership.Member member : seen.membership().members()) {
             MemberInfo logged = MemberInfo.of(member);
             String address = node.peerAdmission().peerRegistry().address(member.key());
             boolean moved = !logged.address().isEmpty() && !address.isEmpty() && !address.equals(logged.address());
-            boolean rises = member.standing() == Standing.LEARNER && logged.rises();
-            boolean ready = rises
+            boolean awaitsPromotion = member.standing() == Standing.LEARNER && logged.awaitsPromotion();
+            boolean ready = awaitsPromotion
                     && holdsLog(seen, member.key())
                     && !node.peerAdmission().peerRegistry().isQuarantined(member.key());
-            pending |= rises;
+            pending |= awaitsPromotion;
             if (moved || ready) {
-                MemberInfo next = logged.at(moved ? address : logged.address()).rising(rises && !ready);
+                MemberInfo next =
+                        logged.at(moved ? address : logged.address()).withPromotion(awaitsPromotion && !ready);
                 // A promotion records the directory id, so that no other directory can use this vote later.
                 MemberInfo named = node.peerAdmission().completed(member.key(), next);
                 due.add(new Membership.Change(
@@ -148,10 +149,10 @@ final class Autopilot {
 
     private void again(Membership.Member member, MemberInfo next, List<Membership.Change> due) {
         if (node.config().membership().autopilot().readmit()) {
-            boolean votes = next.rises() || member.standing() == Standing.VOTER;
+            boolean votes = next.awaitsPromotion() || member.standing() == Standing.VOTER;
             due.removeIf(change -> change.key() == member.key());
             due.add(new Membership.Change(
-                    member.key(), Standing.LEARNER, next.rising(votes).encode()));
+                    member.key(), Standing.LEARNER, next.withPromotion(votes).encode()));
         }
     }
 
@@ -185,12 +186,12 @@ final class Autopilot {
         long unnamed = group.members().stream()
                 .filter(member -> MemberInfo.of(member).data() == 0)
                 .count();
-        if (!naming) {
-            naming = true;
-            nameAt = now + 2 * node.config().timing().electionTimeout().toNanos();
+        if (!awaitsIds) {
+            awaitsIds = true;
+            recordIdsAt = now + 2 * node.config().timing().electionTimeout().toNanos();
         }
-        boolean worth = names.size() >= unnamed || nameAt - now <= 0;
-        naming = !worth;
+        boolean worth = names.size() >= unnamed || recordIdsAt - now <= 0;
+        awaitsIds = !worth;
         return worth;
     }
 

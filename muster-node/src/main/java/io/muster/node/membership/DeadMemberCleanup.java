@@ -59,6 +59,6 @@ final class DeadMemberCleanup {
     /** Returns whether a member is a voter, or a learner that awaits promotion, as after a readmission. */
     private static boolean keepsPlace(Membership.@Nullable Member member) {
         return member != null
-                && (member.standing() == Standing.VOTER || MemberInfo.of(member).rises());
+                && (member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion());
     }
 }

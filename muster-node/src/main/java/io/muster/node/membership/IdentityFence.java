@@ -59,7 +59,7 @@ public final class IdentityFence {
      * may have been readmitted while this node was down, and only the leader can update this node. Its log then holds
      * the readmission and everything acknowledged before it.
      */
-    public boolean hears(Message message) {
+    public boolean accepts(Message message) {
         return switch (message) {
             case Message.Append append -> true;
             case Message.Heartbeat heartbeat -> true;
@@ -87,7 +87,7 @@ public final class IdentityFence {
      * Returns whether to send a message. A node with a replaced directory or an abandoned cluster stays out of
      * elections.
      */
-    public boolean says(Message message) {
+    public boolean maySend(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;
         return !election || (others.identity().mayVote() && began() && knows(self));
     }
@@ -98,7 +98,7 @@ public final class IdentityFence {
      * simply have joined later.
      */
     private boolean began() {
-        return !newest.get().members().isEmpty() || !others.keeps() || (group >= 0 && !others.wasQuarantined());
+        return !newest.get().members().isEmpty() || !others.hasStorage() || (group >= 0 && !others.wasQuarantined());
     }
 
     /** Returns the input that tells the replica whether its directory is recognized, or null if that is unchanged. */
@@ -135,7 +135,7 @@ public final class IdentityFence {
             boolean leaves = member.outgoing() && member.standing() != Standing.VOTER;
             boolean doubted = mismatched.contains(key) || others.peerRegistry().isAheadOfLog(key);
             boolean other = key == self
-                    ? !others.isMeant(group, named)
+                    ? !others.refersToThisDirectory(group, named)
                     : isOther(named, others.peerRegistry().data(key)) || (doubted && named == 0);
             if (other || (doubted && leaves)) {
                 found.add(key);

@@ -15,32 +15,32 @@ import java.util.List;
 public final class MembershipEvents {
     private final String group;
     private final String self;
-    private Membership told;
+    private Membership reported;
 
     /** Creates a source that reports changes relative to the {@code known} members. */
     public MembershipEvents(String group, String self, Membership known) {
         this.group = group;
         this.self = self;
-        this.told = known;
+        this.reported = known;
     }
 
     /** Returns the events for the membership changes that have completed since the last call. */
     public List<ClusterEvent> since(Status seen) {
         Membership now = seen.membership();
         boolean over = !now.electorate().joint() && seen.membershipIndex() <= seen.commit();
-        if (now.equals(told) || !over) {
+        if (now.equals(reported) || !over) {
             return List.of();
         }
         List<ClusterEvent> events = new ArrayList<>();
         for (Membership.Member member : now.members()) {
-            Membership.Member before = told.member(member.key());
+            Membership.Member before = reported.member(member.key());
             Member.Role role = MemberInfo.roleOf(member);
             if (before == null || MemberInfo.roleOf(before) != role) {
                 events.add(new ClusterEvent.MemberRoleChanged(
                         group, seen.term(), MemberInfo.of(member).id(), role));
             }
         }
-        for (Membership.Member before : told.members()) {
+        for (Membership.Member before : reported.members()) {
             if (now.member(before.key()) == null) {
                 events.add(new ClusterEvent.MemberLeft(
                         group, seen.term(), MemberInfo.of(before).id()));
@@ -50,7 +50,7 @@ public final class MembershipEvents {
             events.add(new ClusterEvent.ConfigurationChanged(
                     group, seen.term(), self, ids(now, Standing.VOTER), ids(now, Standing.LEARNER)));
         }
-        told = now;
+        reported = now;
         return events;
     }
 

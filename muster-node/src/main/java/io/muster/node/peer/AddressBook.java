@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The event loop writes the state; any thread may read it.
  */
 public final class AddressBook {
-    private static final int TOLD_MAX = 256;
+    private static final int REPORTED_MAX = 256;
 
     private final long self;
     private final KnownMembers knownMembers;
     private final Map<Long, PeerAddress> named = new ConcurrentHashMap<>();
     // Addresses configured without a node id.
-    private final List<PeerAddress> bare = new ArrayList<>();
+    private final List<PeerAddress> withoutId = new ArrayList<>();
     // Member addresses that peers have reported.
-    private final Set<PeerAddress> told = new LinkedHashSet<>();
+    private final Set<PeerAddress> reported = new LinkedHashSet<>();
     // The result of the last discovery lookup.
     private List<PeerAddress> found = List.of();
     // Addresses to probe for their node id.
@@ -42,7 +42,7 @@ public final class AddressBook {
     private Map<Long, PeerAddress> served = Map.of();
     private final Map<Long, Long> leaving = new TreeMap<>();
     // Nodes that list this node as a member but are not in its log yet. One of them may be the leader.
-    private final Map<Long, PeerAddress> newcomers = new TreeMap<>();
+    private final Map<Long, PeerAddress> unlistedPeers = new TreeMap<>();
     private boolean seeksLeader;
     // Peers to reconnect to.
     private final Set<Long> stale = new TreeSet<>();
@@ -58,12 +58,12 @@ public final class AddressBook {
         this.knownMembers = knownMembers;
         for (MusterConfig.Peer peer : config.peers().list()) {
             if (peer.id() == null || joins) {
-                bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
+                withoutId.add(PeerAddress.unnamed(peer.host(), peer.port()));
             } else {
                 named.put(NodeKey.of(peer.id()), PeerAddress.of(peer.id(), peer.host(), peer.port()));
             }
         }
-        asked.addAll(bare);
+        asked.addAll(withoutId);
     }
 
     KnownMembers knownMembers() {
@@ -77,12 +77,12 @@ public final class AddressBook {
      */
     public void follow(long grace) {
         Set<Long> members = knownMembers.members().keySet();
-        newcomers.forEach((key, address) -> {
+        unlistedPeers.forEach((key, address) -> {
             if (members.contains(key)) {
                 named.putIfAbsent(key, address);
             }
         });
-        newcomers.keySet().removeAll(members);
+        unlistedPeers.keySet().removeAll(members);
         served.keySet().forEach(key -> leaving.putIfAbsent(key, grace));
         leaving.keySet().removeAll(members);
         changed = true;
@@ -92,13 +92,13 @@ public final class AddressBook {
     public void lookedUp(List<PeerAddress> addresses) {
         found = List.copyOf(addresses);
         changed |= asked.removeIf(
-                address -> !bare.contains(address) && !told.contains(address) && !found.contains(address));
+                address -> !withoutId.contains(address) && !reported.contains(address) && !found.contains(address));
     }
 
     /** Probes the addresses at which no reachable node is known. */
     public void refresh(LongPredicate alive) {
-        List<PeerAddress> candidates = new ArrayList<>(bare);
-        candidates.addAll(told);
+        List<PeerAddress> candidates = new ArrayList<>(withoutId);
+        candidates.addAll(reported);
         candidates.addAll(found);
         knownMembers.members().forEach((key, profile) -> {
             PeerAddress logged = logged(profile);
@@ -119,7 +119,7 @@ public final class AddressBook {
     }
 
     /** Probes unreachable members that should dial this node. Only a probe reveals why they refuse to connect. */
-    public void askSilent(LongPredicate alive) {
+    public void probeUnreachable(LongPredicate alive) {
         ask(key -> key < self && !alive.test(key));
     }
 
@@ -132,11 +132,11 @@ public final class AddressBook {
     public void leadersAre(Set<Long> leaders) {
         seeksLeader = leaders.contains(0L);
         if (seeksLeader) {
-            askAll();
+            probeAll();
         } else {
-            changed |= newcomers.keySet().retainAll(leaders);
+            changed |= unlistedPeers.keySet().retainAll(leaders);
             if (!lacksAddresses()) {
-                told.clear();
+                reported.clear();
             }
         }
     }
@@ -147,7 +147,7 @@ public final class AddressBook {
     }
 
     /** Probes all members, even connected ones, because a probe also carries this node's request to join. */
-    public void askAll() {
+    public void probeAll() {
         ask(key -> key != self);
     }
 
@@ -169,20 +169,20 @@ public final class AddressBook {
         Map<Long, MemberInfo> members = knownMembers.members();
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
         if (members.isEmpty() ? who.info().knowsYou() : members.containsKey(who.key())) {
-            if (told.contains(at)) {
+            if (reported.contains(at)) {
                 // A working configured address takes precedence.
                 named.putIfAbsent(who.key(), address);
             } else {
                 named.put(who.key(), address);
             }
-        } else if (seeksLeader && who.info().knowsYou() && newcomers.size() < TOLD_MAX) {
-            newcomers.put(who.key(), address);
+        } else if (seeksLeader && who.info().knowsYou() && unlistedPeers.size() < REPORTED_MAX) {
+            unlistedPeers.put(who.key(), address);
         }
         if (seeksLeader || lacksAddresses()) {
             for (String each : who.info().members()) {
                 PeerAddress other = PeerAddress.parse("", each);
-                if (other != null && !bare.contains(other) && told.size() < TOLD_MAX) {
-                    told.add(other);
+                if (other != null && !withoutId.contains(other) && reported.size() < REPORTED_MAX) {
+                    reported.add(other);
                 }
             }
         }
@@ -221,7 +221,7 @@ public final class AddressBook {
                 next.put(key, address);
             }
         }
-        newcomers.forEach(next::putIfAbsent);
+        unlistedPeers.forEach(next::putIfAbsent);
         next.keySet().removeAll(stale);
         changed = !stale.isEmpty();
         stale.clear();

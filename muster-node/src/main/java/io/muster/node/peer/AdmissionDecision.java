@@ -39,7 +39,7 @@ enum AdmissionDecision {
         if (known != null && same && known.contradiction(now, shown.incarnations(), "") != null) {
             return ROLLED_BACK;
         }
-        boolean strange = known == null ? logs.nameOthers(key, now.data()) : !same;
+        boolean strange = known == null ? logs.recordsOtherDirectory(key, now.data()) : !same;
         if (strange && !quarantined && durable && isForeign(theirs, own, logs)) {
             return OTHER_CLUSTER;
         }
@@ -48,7 +48,7 @@ enum AdmissionDecision {
         if (!(strange || quarantined) || logs.name(key, now.data()) || volatileRestart) {
             return RECORD;
         }
-        boolean ahead = shown.namedAt() > logs.configured(key) || logs.nameAnywhere(key, now.data());
+        boolean ahead = shown.namedAt() > logs.configured(key) || logs.anyGroupRecords(key, now.data());
         return ahead && !quarantined ? EXPECT : OTHER_DIRECTORY;
     }
 
@@ -69,6 +69,6 @@ enum AdmissionDecision {
         return yours != 0
                 && yours != own.data()
                 && !own.quarantined()
-                && !logs.nameAnywhere(theirs.key(), theirs.info().data());
+                && !logs.anyGroupRecords(theirs.key(), theirs.info().data());
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 @ConfinedTo("loop")
 public final class JoinRequests {
     /** A request expires after this time. A waiting node repeats it at least every two seconds. */
-    static final long LASTS_NANOS = 10_000_000_000L;
+    static final long TTL_NANOS = 10_000_000_000L;
 
     private static final int MAX = 64;
 
@@ -68,7 +68,7 @@ public final class JoinRequests {
     void tick(long now, LoggedMembership logs) {
         if (!claims.isEmpty()) {
             claims.entrySet()
-                    .removeIf(each -> now - each.getValue().at() > LASTS_NANOS
+                    .removeIf(each -> now - each.getValue().at() > TTL_NANOS
                             || (!logs.lacks(each.getKey())
                                     && logs.name(each.getKey(), each.getValue().data())));
         }

@@ -144,7 +144,7 @@ public final class LocalIdentity {
             rejection = null;
             LOG.log(Level.INFO, () -> "node " + id + " was readmitted");
         }
-        if (rejection != null && now - rejectedAt > JoinRequests.LASTS_NANOS) {
+        if (rejection != null && now - rejectedAt > JoinRequests.TTL_NANOS) {
             abandoned = false;
             rejection = own.quarantined() ? rejection : null;
         }

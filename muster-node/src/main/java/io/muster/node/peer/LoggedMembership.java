@@ -51,18 +51,19 @@ record LoggedMembership(
      */
     boolean hasLeft(long peer, long self, NodeMetadata own) {
         List<Status> named = groups.get().stream()
-                .filter(each -> knowsBy(each, self, own.data()))
+                .filter(each -> listsWithDirectory(each, self, own.data()))
                 .toList();
         if (named.isEmpty()) {
             return any() && member(peer) == null;
         }
-        // The groups in which this node may vote before its directory is recorded; see NodeMetadata.isMeant.
-        List<Status> bootstrapped = own.arrives() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
-        return Stream.concat(named.stream(), bootstrapped.stream().filter(each -> knowsBy(each, self, 0)))
+        // The groups in which this node may vote before its directory is recorded; see
+        // NodeMetadata.refersToThisDirectory.
+        List<Status> bootstrapped = own.isJoining() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
+        return Stream.concat(named.stream(), bootstrapped.stream().filter(each -> listsWithDirectory(each, self, 0)))
                 .allMatch(each -> each.membership().member(peer) == null);
     }
 
-    private static boolean knowsBy(Status group, long key, long data) {
+    private static boolean listsWithDirectory(Status group, long key, long data) {
         Membership.Member member = group.membership().member(key);
         return member != null && MemberInfo.of(member).data() == data;
     }
@@ -145,14 +146,14 @@ record LoggedMembership(
     }
 
     /** Returns whether any group has committed this directory id for the node. */
-    boolean nameAnywhere(long key, long data) {
+    boolean anyGroupRecords(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.committed().member(key))
                 .anyMatch(member -> member != null && MemberInfo.of(member).data() == data);
     }
 
     /** Returns whether any group records a different directory id for the node. */
-    boolean nameOthers(long key, long data) {
+    boolean recordsOtherDirectory(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.membership().member(key))
                 .anyMatch(member -> member != null

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known
  * @param data the member's directory id; 0 accepts the first one that it presented
- * @param rises whether it is to be promoted to voter once it has caught up
+ * @param awaitsPromotion whether it is to be promoted to voter once it has caught up
  * @param witness whether it keeps the log without the state
  */
-public record MemberInfo(String id, String address, long data, boolean rises, boolean witness) {
+public record MemberInfo(String id, String address, long data, boolean awaitsPromotion, boolean witness) {
     /**
      * A cache of recently decoded values. A handshake reads the members of all groups, and thousands of groups list the
      * same few members.
@@ -30,8 +30,8 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 
     /** Describes a member that is not a witness. */
-    public MemberInfo(String id, String address, long data, boolean rises) {
-        this(id, address, data, rises, false);
+    public MemberInfo(String id, String address, long data, boolean awaitsPromotion) {
+        this(id, address, data, awaitsPromotion, false);
     }
 
     /** Describes a member of which only the id is known, such as an initial voter. */
@@ -80,24 +80,25 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
     }
 
     public MemberInfo at(String newAddress) {
-        return new MemberInfo(id, newAddress, data, rises, witness);
+        return new MemberInfo(id, newAddress, data, awaitsPromotion, witness);
     }
 
     public MemberInfo withData(long newData) {
-        return new MemberInfo(id, address, newData, rises, witness);
+        return new MemberInfo(id, address, newData, awaitsPromotion, witness);
     }
 
-    public MemberInfo rising(boolean wanted) {
+    public MemberInfo withPromotion(boolean wanted) {
         return new MemberInfo(id, address, data, wanted, witness);
     }
 
     public MemberInfo witness(boolean is) {
-        return new MemberInfo(id, address, data, rises, is);
+        return new MemberInfo(id, address, data, awaitsPromotion, is);
     }
 
     public Payload encode() {
         Packer packer = new Packer(64);
-        packer.map(1 + (address.isEmpty() ? 0 : 1) + (data == 0 ? 0 : 1) + (rises ? 1 : 0) + (witness ? 1 : 0));
+        packer.map(
+                1 + (address.isEmpty() ? 0 : 1) + (data == 0 ? 0 : 1) + (awaitsPromotion ? 1 : 0) + (witness ? 1 : 0));
         packer.string("id");
         packer.string(id);
         if (!address.isEmpty()) {
@@ -108,7 +109,7 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
             packer.string("data");
             packer.integer(data);
         }
-        if (rises) {
+        if (awaitsPromotion) {
             packer.string("rises");
             packer.bool(true);
         }
@@ -131,10 +132,12 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
         int keys = in.map();
         for (int i = 0; i < keys; i++) {
             switch (in.string()) {
-                case "id" -> found = new MemberInfo(in.string(), found.address, found.data, found.rises, found.witness);
+                case "id" ->
+                    found = new MemberInfo(
+                            in.string(), found.address, found.data, found.awaitsPromotion, found.witness);
                 case "at" -> found = found.at(in.string());
                 case "data" -> found = found.withData(in.integer());
-                case "rises" -> found = found.rising(in.bool());
+                case "rises" -> found = found.withPromotion(in.bool());
                 case "witness" -> found = found.witness(in.bool());
                 default -> in.skip();
             }

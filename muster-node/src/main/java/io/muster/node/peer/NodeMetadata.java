@@ -127,12 +127,12 @@ public record NodeMetadata(
      *
      * @param named the directory id in the configuration, or 0
      */
-    public boolean isMeant(int group, long named) {
+    public boolean refersToThisDirectory(int group, long named) {
         return named == 0 ? !joins || (group >= 0 && resident) : named == data;
     }
 
     /** Returns whether the node is still joining, so that its log may hold only outdated configurations. */
-    public boolean arrives() {
+    public boolean isJoining() {
         return joins && !resident;
     }
 
@@ -171,13 +171,13 @@ public record NodeMetadata(
         return new NodeMetadata(data, starts, quarantined, joins, met, is, resident, namedAt, incarnations);
     }
 
-    public NodeMetadata meeting(long key, Met peer) {
+    public NodeMetadata withPeer(long key, Met peer) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.put(key, peer);
         return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);
     }
 
-    NodeMetadata forgetting(long key) {
+    NodeMetadata withoutPeer(long key) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.remove(key);
         return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);

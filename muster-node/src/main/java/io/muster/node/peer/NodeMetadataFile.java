@@ -43,13 +43,13 @@ public final class NodeMetadataFile {
     private static final int RESIDENT = 8;
 
     private final @Nullable LogDevice device;
-    private long page;
+    private long version;
     private NodeMetadata metadata;
 
-    private NodeMetadataFile(@Nullable LogDevice device, NodeMetadata metadata, long page) {
+    private NodeMetadataFile(@Nullable LogDevice device, NodeMetadata metadata, long version) {
         this.device = device;
         this.metadata = metadata;
-        this.page = page;
+        this.version = version;
     }
 
     /** Creates the in-memory metadata of a node without storage. */
@@ -111,7 +111,7 @@ public final class NodeMetadataFile {
             boolean whole = bytes.getLong(at) == MAGIC
                     && bytes.getInt(at + 8) == RecordFormat.crc(bytes, at + CRC_FROM, SLOT - CRC_FROM)
                     && bytes.getInt(at + CRC_FROM) == 1;
-            if (whole && (best == null || bytes.getLong(at + 16) > best.page)) {
+            if (whole && (best == null || bytes.getLong(at + 16) > best.version)) {
                 best = new NodeMetadataFile(device, decode(bytes, at), bytes.getLong(at + 16));
             }
         }
@@ -145,9 +145,9 @@ public final class NodeMetadataFile {
                 incarnations);
     }
 
-    private static ByteBuffer encode(NodeMetadata metadata, long page) {
+    private static ByteBuffer encode(NodeMetadata metadata, long version) {
         ByteBuffer slot = ByteBuffer.allocate(SLOT);
-        slot.putLong(0, MAGIC).putInt(CRC_FROM, 1).putLong(16, page);
+        slot.putLong(0, MAGIC).putInt(CRC_FROM, 1).putLong(16, version);
         slot.putLong(24, metadata.data()).putLong(32, metadata.starts());
         slot.putInt(
                 40,
@@ -183,14 +183,14 @@ public final class NodeMetadataFile {
      */
     public void write(NodeMetadata next) {
         if (device != null) {
-            long number = page + 1;
+            long number = version + 1;
             try (LogDevice.File file = device.open(NAME)) {
                 file.write((number & 1) * SLOT, encode(next, number));
                 file.force();
             } catch (UncheckedIOException e) {
                 throw new LogFailedException(NAME, (number & 1) * SLOT, "cannot write the node metadata", e);
             }
-            page = number;
+            version = number;
         }
         metadata = next;
     }
@@ -201,7 +201,7 @@ public final class NodeMetadataFile {
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {
-            file.write((page & 1) * SLOT, encode(metadata, page));
+            file.write((version & 1) * SLOT, encode(metadata, version));
             file.force();
         }
         directory.forceDirectory("");

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
  * newest version.
  */
 public final class NodeMetadataWriter {
-    private record Page(long number, NodeMetadata metadata) {}
+    private record Version(long number, NodeMetadata metadata) {}
 
     private final NodeMetadataFile file;
     private final NodeEnvironment environment;
     private final AtomicBoolean writing = new AtomicBoolean();
     private volatile Runnable whenDurable = () -> {};
     private volatile Consumer<Throwable> onFailure = failure -> {};
-    private volatile Page newest;
+    private volatile Version newest;
     private volatile long durable;
     // Whether the writer is closed. This field and {@code written} are guarded by this object's monitor.
     private boolean closed;
@@ -28,7 +28,7 @@ public final class NodeMetadataWriter {
     public NodeMetadataWriter(NodeMetadataFile file, NodeEnvironment environment) {
         this.file = file;
         this.environment = environment;
-        this.newest = new Page(0, file.metadata());
+        this.newest = new Version(0, file.metadata());
     }
 
     /**
@@ -52,14 +52,14 @@ public final class NodeMetadataWriter {
 
     /** Changes the metadata and returns its new version. Only the event loop calls this. */
     long change(NodeMetadata next) {
-        Page page = new Page(newest.number + 1, next);
-        newest = page;
+        Version version = new Version(newest.number + 1, next);
+        newest = version;
         if (file.keeps()) {
             write();
         } else {
-            durable = page.number;
+            durable = version.number;
         }
-        return page.number;
+        return version.number;
     }
 
     /** Returns the latest durable version. */
@@ -100,9 +100,9 @@ public final class NodeMetadataWriter {
         if (!mayWrite(done)) {
             return;
         }
-        Page page = newest;
+        Version version = newest;
         try {
-            file.write(page.metadata);
+            file.write(version.metadata);
         } catch (RuntimeException e) {
             // The writing flag stays set, so that no write follows a failed one.
             onFailure.accept(e);
@@ -110,10 +110,10 @@ public final class NodeMetadataWriter {
         } finally {
             done.complete(true);
         }
-        durable = page.number;
+        durable = version.number;
         writing.set(false);
         whenDurable.run();
-        if (newest.number > page.number) {
+        if (newest.number > version.number) {
             write();
         }
     }

@@ -144,7 +144,7 @@ public final class PeerAdmission implements HandshakePolicy {
         if (theirs.info().data() == 0) {
             return null;
         }
-        Refusal refusal = judge(theirs, present);
+        Refusal refusal = decide(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // Other rejected peers are not recorded, because they may merely share a member's id.
             peerRegistry.note(theirs.key(), theirs.info());
@@ -155,7 +155,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return refusal;
     }
 
-    private @Nullable Refusal judge(Hello theirs, boolean present) {
+    private @Nullable Refusal decide(Hello theirs, boolean present) {
         NodeMetadata.Met directory = AdmissionDecision.directoryOf(theirs);
         String id = config.node().id();
         return switch (AdmissionDecision.of(theirs, metadata.now(), metadata.keeps(), logs)) {
@@ -189,14 +189,14 @@ public final class PeerAdmission implements HandshakePolicy {
         };
     }
 
-    /** Returns whether a configuration refers to this node's current directory; see {@link NodeMetadata#isMeant}. */
-    public boolean isMeant(int group, long named) {
-        return !metadata.keeps() || metadata.now().isMeant(group, named);
+    /** Returns whether a configuration's entry for this node refers to its current data directory. */
+    public boolean refersToThisDirectory(int group, long named) {
+        return !metadata.keeps() || metadata.now().refersToThisDirectory(group, named);
     }
 
     /** Returns whether a group's first configuration refers to this node's directory. Any thread may call this. */
     public boolean bootstraps(int group, long named) {
-        return metadata.now().isMeant(group, named);
+        return metadata.now().refersToThisDirectory(group, named);
     }
 
     /** Returns whether this node has ever been readmitted after losing its data. */
@@ -205,7 +205,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** Returns whether this node has storage, and so checks directory ids. */
-    public boolean keeps() {
+    public boolean hasStorage() {
         return metadata.keeps();
     }
 
@@ -266,7 +266,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 "'" + theirs.nodeId() + "' is a member of this cluster, but this node's log lists no other member";
         String remedy = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
-        if (metadata.now().isDisproved(theirs.info(), now - begunAt < JoinRequests.LASTS_NANOS)) {
+        if (metadata.now().isDisproved(theirs.info(), now - begunAt < JoinRequests.TTL_NANOS)) {
             dismissed(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // The peer could also be a misconfigured node of another cluster, so this is only a warning.

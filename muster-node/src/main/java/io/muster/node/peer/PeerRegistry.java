@@ -22,13 +22,13 @@ public final class PeerRegistry {
      *
      * @param handshake its latest handshake, null if there was none
      * @param lacking the commands of this release that it cannot apply, null if it runs the same release
-     * @param page the version of the node metadata that recorded it last
+     * @param metadataVersion the version of the node metadata that recorded it last
      * @param readmitted the directory under which other members readmitted it, while this node's log is behind
      */
     private record Peer(
             @Nullable HandshakeInfo handshake,
             @Nullable Set<Integer> lacking,
-            long page,
+            long metadataVersion,
             NodeMetadata.@Nullable Met readmitted) {
         static final Peer UNKNOWN = new Peer(null, null, 0, null);
     }
@@ -79,7 +79,7 @@ public final class PeerRegistry {
             unknown.removeAll(shown.commands());
         }
         Peer old = peer(key);
-        put(key, new Peer(shown, unknown, old.page, old.readmitted));
+        put(key, new Peer(shown, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, shown.labels());
     }
 
@@ -90,14 +90,14 @@ public final class PeerRegistry {
             // No cluster has this many members, so some of these have left.
             for (long old : own.met().keySet()) {
                 if (logs.member(old) == null) {
-                    own = own.forgetting(old);
+                    own = own.withoutPeer(old);
                     peers.remove(old);
                     labels.forget(old);
                 }
             }
         }
         Peer old = peer(key);
-        put(key, new Peer(old.handshake, old.lacking, metadata.change(own.meeting(key, directory)), null));
+        put(key, new Peer(old.handshake, old.lacking, metadata.change(own.withPeer(key, directory)), null));
     }
 
     /**
@@ -105,14 +105,14 @@ public final class PeerRegistry {
      */
     void expect(long key, NodeMetadata.Met directory) {
         Peer old = peer(key);
-        put(key, new Peer(old.handshake, old.lacking, old.page, directory));
+        put(key, new Peer(old.handshake, old.lacking, old.metadataVersion, directory));
     }
 
     /** Marks a voter that lacks entries which it acknowledged, so that its next handshake is rejected. */
     void distrust(long key) {
         NodeMetadata.Met known = metadata.now().met().get(key);
         if (known != null) {
-            metadata.change(metadata.now().meeting(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
+            metadata.change(metadata.now().withPeer(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
         }
     }
 
@@ -149,7 +149,7 @@ public final class PeerRegistry {
 
     /** Returns whether a peer's identity is durably recorded, so that its messages may be processed. */
     public boolean mayCount(long key) {
-        return metadata.isDurable() || peer(key).page <= metadata.durable();
+        return metadata.isDurable() || peer(key).metadataVersion <= metadata.durable();
     }
 
     /** Returns a number that grows with every change of a record. */
@@ -181,7 +181,7 @@ public final class PeerRegistry {
                 logged.id(),
                 logged.address().isEmpty() ? address(key) : logged.address(),
                 names ? peer.data() : logged.data(),
-                logged.rises(),
+                logged.awaitsPromotion(),
                 witness(key, logged));
     }
 

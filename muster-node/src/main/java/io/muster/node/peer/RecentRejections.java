@@ -17,7 +17,7 @@ public final class RecentRejections {
      * How long a rejection is remembered. A persistent one is refreshed sooner, because each address is retried within
      * two seconds.
      */
-    private static final long LASTS_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final int SHOWN_MAX = 3;
 
@@ -26,14 +26,14 @@ public final class RecentRejections {
     private record Rejection(String text, long at) {}
 
     public void add(PeerAddress address, DisconnectReason reason, String text, long now) {
-        last.values().removeIf(old -> now - old.at() > LASTS_NANOS);
+        last.values().removeIf(old -> now - old.at() > TTL_NANOS);
         last.put(address.endpoint(), new Rejection(reason.label() + " " + text, now));
     }
 
     /** Returns the rejections as a suffix for a message; empty if there are none. */
     public String text(long now) {
         return last.entrySet().stream()
-                .filter(each -> now - each.getValue().at() <= LASTS_NANOS)
+                .filter(each -> now - each.getValue().at() <= TTL_NANOS)
                 .sorted(Map.Entry.comparingByKey())
                 .limit(SHOWN_MAX)
                 .map(each -> "; " + each.getKey() + " " + each.getValue().text())

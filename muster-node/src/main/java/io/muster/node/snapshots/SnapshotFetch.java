@@ -32,9 +32,9 @@ final class SnapshotFetch {
 
     private boolean gone;
     /** The number of bytes that had been received when the current measurement of the sender's speed began. */
-    private long judged;
+    private long measuredBytes;
 
-    private long judgedAt;
+    private long measuredAt;
 
     /**
      * Creates a download, which starts with the first {@link #step}.
@@ -80,12 +80,12 @@ final class SnapshotFetch {
         if (download.silence(nowNanos) >= pace.trialNanos()) {
             return true;
         }
-        if (nowNanos - judgedAt < pace.trialNanos()) {
+        if (nowNanos - measuredAt < pace.trialNanos()) {
             return false;
         }
-        boolean little = download.taken() - judged < pace.trialBytes();
-        judged = download.taken();
-        judgedAt = nowNanos;
+        boolean little = download.taken() - measuredBytes < pace.trialBytes();
+        measuredBytes = download.taken();
+        measuredAt = nowNanos;
         return little;
     }
 
@@ -104,20 +104,20 @@ final class SnapshotFetch {
     }
 
     /** Handles a chunk, and ignores it if it belongs to another download. */
-    void received(long from, Call.SnapshotPiece piece, long nowNanos) {
-        if (download == null || from != peer || piece.token() != token) {
+    void received(long from, Call.SnapshotPiece chunk, long nowNanos) {
+        if (download == null || from != peer || chunk.token() != token) {
             return;
         }
-        if (!piece.found()) {
+        if (!chunk.found()) {
             gone = true;
             return;
         }
-        SnapshotContent whole = new SnapshotContent(piece.total(), piece.checksum());
-        if (!download.received(whole, piece.offset(), piece.payload(), nowNanos)) {
+        SnapshotContent whole = new SnapshotContent(chunk.total(), chunk.checksum());
+        if (!download.received(whole, chunk.offset(), chunk.payload(), nowNanos)) {
             // This sender encodes the same state differently, so the download must start over.
             abort();
             download = new SnapshotDownload(pace, 0, null, nowNanos);
-            judged = 0;
+            measuredBytes = 0;
         }
     }
 
@@ -127,17 +127,17 @@ final class SnapshotFetch {
      * @throws java.io.UncheckedIOException if a local I/O operation fails
      */
     boolean step(long nowNanos, SnapshotWorker.Outlets out) {
-        SnapshotDownload going = download;
-        if (going == null) {
+        SnapshotDownload active = download;
+        if (active == null) {
             recover(nowNanos);
             return true;
         }
-        Payload next = going.take();
+        Payload next = active.take();
         if (next != null) {
-            writer(going).write(next.toArray(), 0, next.size());
+            writer(active).write(next.toArray(), 0, next.size());
             return true;
         }
-        SnapshotDownload.Ask ask = going.ask(nowNanos);
+        SnapshotDownload.Ask ask = active.ask(nowNanos);
         if (ask != null) {
             out.send(peer, new Call.SnapshotAsk(group, token, mark.last(), ask.offset(), ask.bytes()));
         }
@@ -152,14 +152,14 @@ final class SnapshotFetch {
             download = new SnapshotDownload(pace, 0, null, nowNanos);
         } else if (!writer.recover()) {
             download = new SnapshotDownload(pace, writer.length(), writer.expected(), nowNanos);
-            judged = writer.length();
+            measuredBytes = writer.length();
         }
-        judgedAt = nowNanos;
+        measuredAt = nowNanos;
     }
 
-    private SnapshotWriter writer(SnapshotDownload going) {
+    private SnapshotWriter writer(SnapshotDownload active) {
         if (writer == null) {
-            writer = store.receive(group, mark, Objects.requireNonNull(going.content()));
+            writer = store.receive(group, mark, Objects.requireNonNull(active.content()));
         }
         return writer;
     }

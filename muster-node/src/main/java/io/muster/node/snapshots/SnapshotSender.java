@@ -26,18 +26,18 @@ final class SnapshotSender {
 
     private record Key(int group, EntryId last) {}
 
-    private static final class Lent {
+    private static final class OpenSnapshot {
         final SnapshotReader reader;
         long usedAt;
 
-        Lent(SnapshotReader reader) {
+        OpenSnapshot(SnapshotReader reader) {
             this.reader = reader;
         }
     }
 
     private final SnapshotStore store;
     /** The open snapshots, least recently used first. */
-    private final LinkedHashMap<Key, Lent> lent = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, OpenSnapshot> openSnapshots = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The key of the peer that was served last, or 0. */
     private long servedPeer;
@@ -76,7 +76,7 @@ final class SnapshotSender {
      */
     Call.SnapshotPiece answer(long peer, Call.SnapshotAsk ask, long nowNanos) {
         Key key = new Key(ask.group(), ask.last());
-        Lent found = lent.get(key);
+        OpenSnapshot found = openSnapshots.get(key);
         if (found == null) {
             found = open(key);
         }
@@ -86,11 +86,11 @@ final class SnapshotSender {
         found.usedAt = nowNanos;
         markServed(peer, nowNanos);
         SnapshotReader reader = found.reader;
-        Payload piece;
+        Payload chunk;
         try {
-            piece = Payload.wrap(reader.piece(ask.offset(), ask.bytes()));
+            chunk = Payload.wrap(reader.piece(ask.offset(), ask.bytes()));
         } catch (RuntimeException e) {
-            lent.remove(key);
+            openSnapshots.remove(key);
             reader.close();
             throw e;
         }
@@ -101,40 +101,40 @@ final class SnapshotSender {
                 reader.content().bytes(),
                 reader.content().checksum(),
                 ask.offset(),
-                piece);
+                chunk);
     }
 
-    private @Nullable Lent open(Key key) {
+    private @Nullable OpenSnapshot open(Key key) {
         SnapshotReader reader = store.read(key.group, key.last).orElse(null);
         if (reader == null) {
             return null;
         }
-        if (lent.size() == OPEN_MAX) {
-            lent.pollFirstEntry().getValue().reader.close();
+        if (openSnapshots.size() == OPEN_MAX) {
+            openSnapshots.pollFirstEntry().getValue().reader.close();
         }
-        Lent fresh = new Lent(reader);
-        lent.put(key, fresh);
+        OpenSnapshot fresh = new OpenSnapshot(reader);
+        openSnapshots.put(key, fresh);
         return fresh;
     }
 
     /** Closes the snapshots that have not been requested recently. */
-    void tidy(long nowNanos) {
-        while (!lent.isEmpty() && nowNanos - lent.firstEntry().getValue().usedAt >= KEEP_NANOS) {
-            lent.pollFirstEntry().getValue().reader.close();
+    void closeIdle(long nowNanos) {
+        while (!openSnapshots.isEmpty() && nowNanos - openSnapshots.firstEntry().getValue().usedAt >= KEEP_NANOS) {
+            openSnapshots.pollFirstEntry().getValue().reader.close();
         }
     }
 
     /** Releases the snapshots of a group, so that they can be deleted. */
     void forget(int group) {
-        for (Key key : List.copyOf(lent.keySet())) {
+        for (Key key : List.copyOf(openSnapshots.keySet())) {
             if (key.group == group) {
-                Objects.requireNonNull(lent.remove(key)).reader.close();
+                Objects.requireNonNull(openSnapshots.remove(key)).reader.close();
             }
         }
     }
 
     void close() {
-        lent.values().forEach(each -> each.reader.close());
-        lent.clear();
+        openSnapshots.values().forEach(each -> each.reader.close());
+        openSnapshots.clear();
     }
 }

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("snapshot")
 final class SnapshotSourceSelector {
-    private static final long REST_NANOS = 60_000_000_000L;
+    private static final long SKIP_NANOS = 60_000_000_000L;
 
-    private final long patience;
+    private final long timeout;
     private final ArrayDeque<Long> left = new ArrayDeque<>();
     /** The followers that are skipped for being slow, and since when. */
-    private final Map<Long, Long> resting = new HashMap<>();
+    private final Map<Long, Long> skipped = new HashMap<>();
 
     private boolean underway;
     private int group;
@@ -40,11 +40,11 @@ final class SnapshotSourceSelector {
     /**
      * Creates an idle selector.
      *
-     * @param patienceNanos the timeout for one answer; short, because several followers may be unreachable and the
+     * @param timeoutNanos the timeout for one answer; short, because several followers may be unreachable and the
      *     replica is unusable meanwhile
      */
-    SnapshotSourceSelector(long patienceNanos) {
-        this.patience = patienceNanos;
+    SnapshotSourceSelector(long timeoutNanos) {
+        this.timeout = timeoutNanos;
     }
 
     boolean underway() {
@@ -92,7 +92,7 @@ final class SnapshotSourceSelector {
 
     /** Returns the deadline of the pending answer, or {@code now} if none is pending. */
     long answerBy(long now) {
-        return asked == 0 ? now : askedAt + patience;
+        return asked == 0 ? now : askedAt + timeout;
     }
 
     /** Asks the next follower. Returns false if none is left. */
@@ -101,10 +101,10 @@ final class SnapshotSourceSelector {
             avoid(asked, now);
         }
         dismiss();
-        resting.values().removeIf(since -> now - since >= REST_NANOS);
+        skipped.values().removeIf(since -> now - since >= SKIP_NANOS);
         while (asked == 0 && !left.isEmpty()) {
             long peer = left.removeFirst();
-            if (!resting.containsKey(peer)) {
+            if (!skipped.containsKey(peer)) {
                 asked = peer;
                 askedAt = now;
                 out.send(peer, Call.SnapshotAsk.newest(group, token, least));
@@ -115,7 +115,7 @@ final class SnapshotSourceSelector {
 
     /** Skips a peer for the next minute. */
     void avoid(long peer, long now) {
-        resting.put(peer, now);
+        skipped.put(peer, now);
     }
 
     /** Drops the current follower as a source. */
@@ -136,8 +136,8 @@ final class SnapshotSourceSelector {
     }
 
     /** Handles a follower's reply that it has no snapshot. */
-    void received(long peer, Call.SnapshotPiece piece) {
-        if (isAnswer(peer, piece.token()) && !piece.found()) {
+    void received(long peer, Call.SnapshotPiece chunk) {
+        if (isAnswer(peer, chunk.token()) && !chunk.found()) {
             dismiss();
         }
     }

@@ -87,13 +87,13 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
     public static final class Save extends SnapshotTask {
         final int group;
         public final SnapshotMark mark;
-        public final SnapshotProgress due;
+        public final SnapshotProgress progress;
         final StateWriter state;
 
-        public Save(int group, SnapshotMark mark, SnapshotProgress due, StateWriter state) {
+        public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
             this.group = group;
             this.mark = mark;
-            this.due = due;
+            this.progress = progress;
             this.state = state;
         }
     }
@@ -102,13 +102,13 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
     public static final class Finish extends SnapshotTask {
         final int group;
         final SnapshotMark mark;
-        public final SnapshotProgress due;
+        public final SnapshotProgress progress;
         public final SnapshotWriter written;
 
-        public Finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter written) {
+        public Finish(int group, SnapshotMark mark, SnapshotProgress progress, SnapshotWriter written) {
             this.group = group;
             this.mark = mark;
-            this.due = due;
+            this.progress = progress;
             this.written = written;
         }
     }
@@ -141,11 +141,11 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
     /** A received chunk, which may belong to an earlier download. */
     public static final class Arrived extends Mailbox.Item {
         final long peer;
-        final Call.SnapshotPiece piece;
+        final Call.SnapshotPiece chunk;
 
-        public Arrived(long peer, Call.SnapshotPiece piece) {
+        public Arrived(long peer, Call.SnapshotPiece chunk) {
             this.peer = peer;
-            this.piece = piece;
+            this.chunk = chunk;
         }
     }
 }

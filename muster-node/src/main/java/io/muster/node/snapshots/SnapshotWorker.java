@@ -74,7 +74,7 @@ public final class SnapshotWorker implements Duty {
     private final Outlets out;
     private final WakeSignal wakeSignal = new WakeSignal();
     private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, wakeSignal);
-    private final Mailbox<SnapshotTask.Arrived> pieces;
+    private final Mailbox<SnapshotTask.Arrived> chunks;
     private final ArrayDeque<SnapshotTask> open = new ArrayDeque<>();
     /** The last offer for each group that needs a snapshot; the first of them is being fetched. */
     private final LinkedHashMap<Integer, Offer> offers = new LinkedHashMap<>();
@@ -94,7 +94,7 @@ public final class SnapshotWorker implements Duty {
         this.search = new SnapshotSourceSelector(pace.patienceNanos() / 10);
         this.pace = pace;
         // Twice the window, because each chunk may have been requested twice.
-        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), wakeSignal);
+        this.chunks = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), wakeSignal);
         this.tokens = seed;
         this.out = out;
     }
@@ -113,8 +113,8 @@ public final class SnapshotWorker implements Duty {
         return tasks;
     }
 
-    public Mailbox<SnapshotTask.Arrived> pieces() {
-        return pieces;
+    public Mailbox<SnapshotTask.Arrived> chunks() {
+        return chunks;
     }
 
     @Override
@@ -130,28 +130,28 @@ public final class SnapshotWorker implements Duty {
         }
         SnapshotTask next = open.pollFirst();
         if (next != null) {
-            carryOut(next, nowNanos);
+            execute(next, nowNanos);
         }
         boolean moved = fetch(nowNanos);
         if (next == null && !moved) {
-            source.tidy(nowNanos);
+            source.closeIdle(nowNanos);
             return 0;
         }
         return 1;
     }
 
-    private void carryOut(SnapshotTask task, long now) {
+    private void execute(SnapshotTask task, long now) {
         switch (task) {
             case SnapshotTask.Asked asked -> answer(asked.peer, asked.ask, now);
             case SnapshotTask.Offered offered -> note(offered);
-            case SnapshotTask.Held said -> search.received(said.peer, said.held);
+            case SnapshotTask.Held reply -> search.received(reply.peer, reply.held);
             case SnapshotTask.Save save -> {
                 try {
                     SnapshotWriter writer = store.write(save.group, save.mark);
-                    finish(save.group, save.mark, save.due, writer, save.state);
+                    finish(save.group, save.mark, save.progress, writer, save.state);
                 } catch (NoSpaceException e) {
                     rethrowUnlessDiskFull(e);
-                    notTaken(save.group, save.mark, save.due, e);
+                    notTaken(save.group, save.mark, save.progress, e);
                 }
             }
             case SnapshotTask.Forget gone -> {
@@ -159,7 +159,8 @@ public final class SnapshotWorker implements Duty {
                 gone.then.run();
             }
             case SnapshotTask.Head head -> write(head.group, head.mark);
-            case SnapshotTask.Finish finish -> finish(finish.group, finish.mark, finish.due, finish.written, to -> {});
+            case SnapshotTask.Finish finish ->
+                finish(finish.group, finish.mark, finish.progress, finish.written, to -> {});
             case SnapshotTask.Connected connected -> {
                 if (fetch != null && fetch.peer() == connected.peer) {
                     fetch.askFrom(connected.peer, now);
@@ -192,9 +193,9 @@ public final class SnapshotWorker implements Duty {
     }
 
     private void forget(int group) {
-        SnapshotFetch going = fetch;
-        if (going != null && going.group() == group) {
-            fail(going, "the group was deleted");
+        SnapshotFetch active = fetch;
+        if (active != null && active.group() == group) {
+            fail(active, "the group was deleted");
         }
         offers.remove(group);
         search.forget(group);
@@ -202,39 +203,40 @@ public final class SnapshotWorker implements Duty {
         store.forget(group);
     }
 
-    private void finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter writer, StateWriter rest) {
+    private void finish(
+            int group, SnapshotMark mark, SnapshotProgress progress, SnapshotWriter writer, StateWriter rest) {
         try {
             rest.write(writer);
-            due.size = writer.length();
+            progress.size = writer.length();
             cancelObsoleteFetch(group, mark);
             writer.commit();
-            due.metrics.snapshotTaken(due.size);
-            due.metrics.observer().snapshotTaken(group, mark.last().index(), due.size);
-            due.tail = mark;
+            progress.metrics.snapshotTaken(progress.size);
+            progress.metrics.observer().snapshotTaken(group, mark.last().index(), progress.size);
+            progress.tail = mark;
             // Read before end(), after which the applier may start the next snapshot.
-            long retain = due.retain;
-            due.end();
+            long retain = progress.retain;
+            progress.end();
             out.taken(group, mark, retain);
         } catch (IOException | RuntimeException e) {
-            giveUp(writer);
-            notTaken(group, mark, due, e);
+            discard(writer);
+            notTaken(group, mark, progress, e);
         }
     }
 
     /** Ends a fetch that a local snapshot has made obsolete. The store discards the partial download. */
     private void cancelObsoleteFetch(int group, SnapshotMark mark) {
-        SnapshotFetch going = fetch;
-        if (going != null
-                && going.group() == group
-                && going.mark().last().index() <= mark.last().index()) {
+        SnapshotFetch active = fetch;
+        if (active != null
+                && active.group() == group
+                && active.mark().last().index() <= mark.last().index()) {
             // The partial file is deleted with the next snapshot.
-            end(going);
-            going.close();
+            end(active);
+            active.close();
         }
     }
 
     /** Discards an incomplete snapshot after a failure of the state machine or a full disk. */
-    public static void giveUp(SnapshotWriter writer) {
+    public static void discard(SnapshotWriter writer) {
         try {
             writer.close();
         } catch (UncheckedIOException e) {
@@ -247,11 +249,11 @@ public final class SnapshotWorker implements Duty {
     }
 
     /** Records a failed snapshot. No data is lost, but the log keeps growing. */
-    public static void notTaken(int group, SnapshotMark mark, SnapshotProgress due, Exception why) {
-        due.failure = why;
-        due.end();
-        due.metrics.snapshotFailed();
-        due.metrics.observer().snapshotFailed(group, why);
+    public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
+        progress.failure = why;
+        progress.end();
+        progress.metrics.snapshotFailed();
+        progress.metrics.observer().snapshotFailed(group, why);
         LOG.log(
                 Level.WARNING,
                 () -> "MUSTER-0204 no snapshot of group " + group + " at index "
@@ -281,31 +283,31 @@ public final class SnapshotWorker implements Duty {
 
     /** Advances the fetch by one step. Returns false if it must wait. */
     private boolean fetch(long now) {
-        SnapshotFetch going = fetch;
-        if (going == null) {
-            pieces.drain(arrived -> search.received(arrived.peer, arrived.piece));
+        SnapshotFetch active = fetch;
+        if (active == null) {
+            chunks.drain(arrived -> search.received(arrived.peer, arrived.chunk));
             return begin(now);
         }
         try {
-            pieces.drain(arrived -> going.received(arrived.peer, arrived.piece, now));
-            if (going.commit()) {
-                end(going);
-                out.fetched(going.group(), going.mark());
+            chunks.drain(arrived -> active.received(arrived.peer, arrived.chunk, now));
+            if (active.commit()) {
+                end(active);
+                out.fetched(active.group(), active.mark());
                 return true;
             }
             if (search.found() != null) {
-                leaveIfIdle(going, now);
-            } else if (going.gone() || going.silence(now) >= pace.patienceNanos()) {
-                switchSource(going, now);
+                leaveIfIdle(active, now);
+            } else if (active.gone() || active.silence(now) >= pace.patienceNanos()) {
+                switchSource(active, now);
             }
-            return going != fetch || going.step(now, out);
+            return active != fetch || active.step(now, out);
         } catch (UncheckedIOException e) {
             rethrowUnlessDiskFull(e);
-            fail(going, String.valueOf(e.getMessage()));
+            fail(active, String.valueOf(e.getMessage()));
             return true;
         } catch (SnapshotDamagedException e) {
-            search.avoid(going.peer(), now);
-            fail(going, String.valueOf(e.getMessage()));
+            search.avoid(active.peer(), now);
+            fail(active, String.valueOf(e.getMessage()));
             return true;
         }
     }
@@ -345,48 +347,48 @@ public final class SnapshotWorker implements Duty {
     }
 
     /** Switches away from a follower that is slow or has lost the snapshot, and keeps the partial download. */
-    private void leaveIfIdle(SnapshotFetch going, long now) {
-        if (going.gone()) {
+    private void leaveIfIdle(SnapshotFetch active, long now) {
+        if (active.gone()) {
             search.dismiss();
-        } else if (going.slow(now)) {
-            search.avoid(going.peer(), now);
+        } else if (active.slow(now)) {
+            search.avoid(active.peer(), now);
             search.dismiss();
         } else {
             return;
         }
-        going.close();
+        active.close();
         fetch = null;
     }
 
     /** Handles a source that lacks the snapshot or does not answer. */
-    private void switchSource(SnapshotFetch going, long now) {
-        Offer offer = Objects.requireNonNull(offers.get(going.group()));
-        if (offer.peer != going.peer()) {
-            going.askFrom(offer.peer, now);
-        } else if (going.gone() && !offer.mark.equals(going.mark())) {
-            going.abort();
+    private void switchSource(SnapshotFetch active, long now) {
+        Offer offer = Objects.requireNonNull(offers.get(active.group()));
+        if (offer.peer != active.peer()) {
+            active.askFrom(offer.peer, now);
+        } else if (active.gone() && !offer.mark.equals(active.mark())) {
+            active.abort();
             fetch = null; // The next iteration starts with the latest offer.
-        } else if (going.gone()) {
-            going.abort();
-            fail(going, "the node that offered it does not have it any more");
-        } else if (going.silence(now) >= TRIES * pace.patienceNanos()) {
-            fail(going, "the node that offered it does not answer");
+        } else if (active.gone()) {
+            active.abort();
+            fail(active, "the node that offered it does not have it any more");
+        } else if (active.silence(now) >= TRIES * pace.patienceNanos()) {
+            fail(active, "the node that offered it does not answer");
         }
     }
 
-    private void fail(SnapshotFetch going, String why) {
+    private void fail(SnapshotFetch active, String why) {
         try {
-            going.close();
+            active.close();
         } catch (UncheckedIOException e) {
             rethrowUnlessDiskFull(e);
             LOG.log(Level.WARNING, "MUSTER-0202 an unfinished snapshot takes space until the next start", e);
         }
-        end(going);
-        out.failed(going.group(), going.mark(), why);
+        end(active);
+        out.failed(active.group(), active.mark(), why);
     }
 
-    private void end(SnapshotFetch going) {
-        offers.remove(going.group());
+    private void end(SnapshotFetch active) {
+        offers.remove(active.group());
         search.end();
         fetch = null;
     }
@@ -400,7 +402,7 @@ public final class SnapshotWorker implements Duty {
             wait = search.answerBy(nowNanos) - nowNanos;
         }
         wakeSignal.sleep();
-        if (wait > 0 && tasks.isEmpty() && pieces.isEmpty()) {
+        if (wait > 0 && tasks.isEmpty() && chunks.isEmpty()) {
             wakeSignal.park(wait);
         }
         wakeSignal.awake();
@@ -410,7 +412,7 @@ public final class SnapshotWorker implements Duty {
     @Override
     public void close() {
         tasks.close(task -> {});
-        pieces.close(piece -> {});
+        chunks.close(chunk -> {});
         try {
             source.close();
             if (fetch != null) {

@@ -56,7 +56,7 @@ public final class Applier implements Duty {
     private final DivergenceChecks checks;
     private final Captures captures;
     private final ApplyProgress applyProgress;
-    private final Consumer<ApplyTask> onTask = this::carryOut;
+    private final Consumer<ApplyTask> onTask = this::execute;
     private final Runnable drain = this::drainTasks;
     private boolean begun;
     private boolean snapshotWaits;
@@ -105,7 +105,7 @@ public final class Applier implements Duty {
         context.run(drain);
         checks.maybeTick(nowNanos);
         captures.advanceAll(nowNanos);
-        snapshotWaits = snapshots.look(nowNanos);
+        snapshotWaits = snapshots.takeDueSnapshots(nowNanos);
         return 0;
     }
 
@@ -113,7 +113,7 @@ public final class Applier implements Duty {
         tasks.drain(onTask);
     }
 
-    private void carryOut(ApplyTask task) {
+    private void execute(ApplyTask task) {
         checks.accept(task);
         switch (task) {
             case ApplyTask.Entries entries -> applyAndCapture(entries);
@@ -183,7 +183,7 @@ public final class Applier implements Duty {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
         long began = applyProgress.now();
-        Applied[] results = task.state.apply(fresh, applyProgress::beat);
+        Applied[] results = task.state.apply(fresh, applyProgress::recordProgress);
         metrics.telemetry().apply().record(applyProgress.now() - began);
         metrics.applied(results.length);
         List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);

@@ -27,7 +27,7 @@ public final class ApplyProgress {
     }
 
     /** Records progress and returns the current time. */
-    long beat() {
+    long recordProgress() {
         long now = nanoTime.getAsLong();
         last = now;
         return now;
@@ -42,7 +42,7 @@ public final class ApplyProgress {
         return new FilterInputStream(in) {
             @Override
             public int read() throws IOException {
-                beat();
+                recordProgress();
                 return in.read();
             }
 
@@ -50,7 +50,7 @@ public final class ApplyProgress {
             public int read(byte[] target, int offset, int length) throws IOException {
                 int count = in.read(target, offset, length);
                 if (count > 0) {
-                    beat();
+                    recordProgress();
                 }
                 return count;
             }
@@ -63,13 +63,13 @@ public final class ApplyProgress {
             @Override
             public void write(int single) throws IOException {
                 out.write(single);
-                beat();
+                recordProgress();
             }
 
             @Override
             public void write(byte[] source, int offset, int length) throws IOException {
                 out.write(source, offset, length);
-                beat();
+                recordProgress();
             }
         };
     }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The applier holds the lock exclusively and readers share it, so a bean may use a plain {@code HashMap}.
  */
 public sealed class GroupStateMachine implements ComparedState permits WitnessState {
-    private static final int TURN_ENTRIES = 1024;
+    private static final int BATCH_ENTRIES = 1024;
 
     private final StateLock lock = new StateLock();
     private final String group;
@@ -125,17 +125,17 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Applies committed entries and returns their results in order. Releases the lock between batches, so that a long
      * replay does not block readers. Applier only.
      *
-     * @param beat called for each entry, to record progress
+     * @param onProgress called for each entry, to record progress
      */
-    public Applied[] apply(List<Entry> entries, Runnable beat) {
+    public Applied[] apply(List<Entry> entries, Runnable onProgress) {
         Applied[] results = new Applied[entries.size()];
         for (int from = 0, to; from < results.length; from = to) {
-            to = endOfTurn(entries, from);
+            to = endOfBatch(entries, from);
             LockedSection section = LockedSection.enter();
             lock.lockWrite();
             try {
                 for (int i = from; i < to; i++) {
-                    beat.run();
+                    onProgress.run();
                     Entry entry = entries.get(i);
                     results[i] = applyTraced(entry);
                     // Batches differ between replicas, so no command may see an interrupt left by another.
@@ -185,8 +185,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Returns the end of the next batch for the handler, whose entries must all have the same term. */
-    private static int endOfTurn(List<Entry> entries, int from) {
-        int limit = Math.min(entries.size(), from + TURN_ENTRIES);
+    private static int endOfBatch(List<Entry> entries, int from) {
+        int limit = Math.min(entries.size(), from + BATCH_ENTRIES);
         int to = from + 1;
         while (to < limit && entries.get(to).term() == entries.get(from).term()) {
             to++;
@@ -459,7 +459,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         try {
             ReplicatedState repaired = loader.load(mark(), snapshot);
             for (int from = 0, to; from < later.size(); from = to) {
-                to = endOfTurn(later, from);
+                to = endOfBatch(later, from);
                 later.subList(from, to).forEach(repaired::apply);
                 endBatch(later.get(from), later.get(to - 1));
             }

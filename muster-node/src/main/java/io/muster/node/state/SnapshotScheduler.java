@@ -76,7 +76,7 @@ public final class SnapshotScheduler {
          * Returns whether a snapshot is in progress, or ended less than its own duration ago. Without that pause a
          * large snapshot would be replaced before any peer could fetch it.
          */
-        private boolean occupies(long now) {
+        private boolean isBusy(long now) {
             return progress.underway || now - progress.endedAt < progress.endedAt - since;
         }
     }
@@ -138,7 +138,7 @@ public final class SnapshotScheduler {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
         due.bytes += Entry.bytes(task.entries);
-        if (!due.reserved && !due.occupies(now) && large(due) && room() > 0) {
+        if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
             takeTimed(task.group, due, now);
         }
     }
@@ -184,7 +184,7 @@ public final class SnapshotScheduler {
      *
      * @return whether a due snapshot must wait for the snapshot thread
      */
-    boolean look(long now) {
+    boolean takeDueSnapshots(long now) {
         while (!unsent.isEmpty() && snapshotWorker.offer(unsent.getFirst())) {
             unsent.removeFirst();
         }
@@ -194,7 +194,7 @@ public final class SnapshotScheduler {
             gone.removeFirst();
         }
         boolean waits = false;
-        int room = room();
+        int freeSlots = freeSlots();
         long written = logged.getAsLong();
         // Larger states are saved less often, so that snapshots do not write more than the log.
         long others = Math.max(OTHERS * config.bytes(), config.logRatio() * sizes);
@@ -205,14 +205,14 @@ public final class SnapshotScheduler {
             boolean large = large(due);
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
-            if (due.reserved || due.occupies(now)) {
+            if (due.reserved || due.isBusy(now)) {
                 waits |= large;
                 continue;
             }
             SnapshotMark tail = due.progress.tail;
             if (due.entries > 0 && (large || overdue)) {
-                if (room > 0) {
-                    room--;
+                if (freeSlots > 0) {
+                    freeSlots--;
                     takeTimed(each.getKey(), due, now);
                 } else {
                     waits = true;
@@ -266,9 +266,9 @@ public final class SnapshotScheduler {
 
     /** Starts a snapshot, and records how long that has blocked this applier. */
     private void takeTimed(int group, Due due, long now) {
-        long began = applyProgress.beat();
+        long began = applyProgress.recordProgress();
         take(group, due, now);
-        metrics.paused(applyProgress.beat() - began);
+        metrics.paused(applyProgress.recordProgress() - began);
     }
 
     private void take(int group, Due due, long now) {
@@ -297,7 +297,7 @@ public final class SnapshotScheduler {
         SnapshotWriter writer = written(group, mark, due);
         if (writer != null && !send(new SnapshotTask.Finish(group, mark, due.progress, writer), due)) {
             due.progress.end();
-            SnapshotWorker.giveUp(writer);
+            SnapshotWorker.discard(writer);
         }
     }
 
@@ -318,18 +318,18 @@ public final class SnapshotScheduler {
             due.state.save(applyProgress.with(writer));
             return writer;
         } catch (IOException | RuntimeException e) {
-            SnapshotWorker.giveUp(writer);
+            SnapshotWorker.discard(writer);
             SnapshotWorker.notTaken(group, mark, due.progress, e);
             return null;
         }
     }
 
     /** Returns how many more snapshots may be in progress. */
-    private int room() {
-        int room = UNDERWAY_MAX;
+    private int freeSlots() {
+        int freeSlots = UNDERWAY_MAX;
         for (Due due : groups.values()) {
-            room -= due.progress.underway ? 1 : 0;
+            freeSlots -= due.progress.underway ? 1 : 0;
         }
-        return room;
+        return freeSlots;
     }
 }

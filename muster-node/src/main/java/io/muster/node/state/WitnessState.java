@@ -39,7 +39,7 @@ public final class WitnessState extends GroupStateMachine {
 
     /** Only advances the index and the membership. There are no results, because a witness proposes no commands. */
     @Override
-    public Applied[] apply(List<Entry> entries, Runnable beat) {
+    public Applied[] apply(List<Entry> entries, Runnable onProgress) {
         for (Entry entry : entries) {
             members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
         }

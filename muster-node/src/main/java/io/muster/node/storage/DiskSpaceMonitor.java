@@ -56,10 +56,10 @@ public final class DiskSpaceMonitor {
             return;
         }
         // A known capacity with unknown free space means that the disk is full.
-        judge(free > capacity ? 0 : free, capacity);
+        update(free > capacity ? 0 : free, capacity);
     }
 
-    private void judge(long free, long capacity) {
+    private void update(long free, long capacity) {
         metrics.diskFree(free);
         boolean before = low;
         double percent = 100.0 * free / capacity;

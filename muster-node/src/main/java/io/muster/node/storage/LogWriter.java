@@ -48,9 +48,9 @@ public final class LogWriter implements Duty {
     // The highest sequence of each group in the batch. Most batches have one group, so a sorted map is cheap.
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
-    private boolean unproven;
+    private boolean unconfirmed;
     // The last reported state of the log's free space.
-    private LogSpace room = LogSpace.AMPLE;
+    private LogSpace space = LogSpace.AMPLE;
     private long triedAt;
     private long segments;
 
@@ -103,19 +103,19 @@ public final class LogWriter implements Duty {
             next(nowNanos);
             return full() || (open.isEmpty() && tasks.isEmpty()) ? 0 : 1;
         }
-        if (unproven && nowNanos - lastWrite >= QUIET_NANOS) {
-            prove();
+        if (unconfirmed && nowNanos - lastWrite >= QUIET_NANOS) {
+            confirmLastBatch();
             return 1;
         }
         return 0;
     }
 
-    private void prove() {
-        unproven = false;
+    private void confirmLastBatch() {
+        unconfirmed = false;
         try {
             log.mark();
             // That write may have started a new segment.
-            has(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
+            updateSpace(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
         } catch (LogFullException e) {
             // The next batch will confirm the last one instead, once there is space.
             onSegment.run();
@@ -138,16 +138,16 @@ public final class LogWriter implements Duty {
                 return;
             }
             if (first instanceof LogTask.Forget gone) {
-                apart(() -> log.forget(gone.group), gone.then, nowNanos);
+                writeOutsideBatch(() -> log.forget(gone.group), gone.then, nowNanos);
                 return;
             }
             if (first instanceof LogTask.Change task) {
-                apart(task.change, task.then, nowNanos);
+                writeOutsideBatch(task.change, task.then, nowNanos);
                 return;
             }
             if (first instanceof LogTask.Open begin) {
                 List<Write> writes = begin.writes();
-                apart(() -> log.write(writes), begin.then, nowNanos);
+                writeOutsideBatch(() -> log.write(writes), begin.then, nowNanos);
                 return;
             }
         }
@@ -173,7 +173,7 @@ public final class LogWriter implements Duty {
     }
 
     /** Runs a change outside a batch, and {@code then} once it is durable. On a full disk the task stays queued. */
-    private void apart(Runnable change, Runnable then, long nowNanos) {
+    private void writeOutsideBatch(Runnable change, Runnable then, long nowNanos) {
         if (written(change, nowNanos)) {
             open.removeFirst();
             force(nowNanos);
@@ -184,31 +184,31 @@ public final class LogWriter implements Duty {
     private void force(long nowNanos) {
         timer.accept(log::force);
         lastWrite = nowNanos;
-        unproven = true;
+        unconfirmed = true;
     }
 
     /** Runs a write. Returns false if it must wait for disk space. */
     private boolean written(Runnable change, long nowNanos) {
         try {
             change.run();
-            has(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
+            updateSpace(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
         } catch (LogFullException e) {
-            has(LogSpace.NONE);
+            updateSpace(LogSpace.NONE);
             triedAt = nowNanos;
             onSegment.run();
         }
         return !full();
     }
 
-    private void has(LogSpace now) {
-        if (room != now) {
-            room = now;
+    private void updateSpace(LogSpace now) {
+        if (space != now) {
+            space = now;
             onSpaceChange.accept(now);
         }
     }
 
     private boolean full() {
-        return room == LogSpace.NONE;
+        return space == LogSpace.NONE;
     }
 
     private long gather(List<Write> writes) {
@@ -233,7 +233,7 @@ public final class LogWriter implements Duty {
 
     @Override
     public void idle(long nowNanos) {
-        wakeSignal.park(tasks, unproven || full() ? QUIET_NANOS : WAIT_NANOS);
+        wakeSignal.park(tasks, unconfirmed || full() ? QUIET_NANOS : WAIT_NANOS);
     }
 
     /** Closes the log, which records a clean stop so that the next start can trust the last batch. */

@@ -66,7 +66,7 @@ public record NodeStorage(
         Runnable checkFiles) {
     private static final String SNAPSHOTS = "snap";
     /** The marker file for snapshots that are kept in a custom storage. */
-    private static final String ELSEWHERE = SNAPSHOTS + "/elsewhere";
+    private static final String CUSTOM_MARKER = SNAPSHOTS + "/elsewhere";
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -76,7 +76,7 @@ public record NodeStorage(
         if (directory == null) {
             return ClusterId.UNKNOWN;
         }
-        LogDevice device = made(directory, environment);
+        LogDevice device = createDirectory(directory, environment);
         try {
             return IdentityFile.peek(storage.files(device))
                     .map(known -> idOf(known.clusterId()))
@@ -87,16 +87,16 @@ public record NodeStorage(
     }
 
     /** Creates the data directory, and reports an unusable path as a configuration error. */
-    private static LogDevice made(Path directory, NodeEnvironment environment) {
+    private static LogDevice createDirectory(Path directory, NodeEnvironment environment) {
         try {
             return environment.device(directory);
         } catch (NoSpaceException e) {
             throw translated(new LogFailedException(directory.toString(), 0, "cannot create the data directory", e));
         } catch (UncheckedIOException e) {
-            DeploymentRejectedException said = rejected("muster.data.dir: cannot create the directory " + directory
+            DeploymentRejectedException failure = rejected("muster.data.dir: cannot create the directory " + directory
                     + " (" + e.getMessage() + "): name one that this process may write");
-            said.initCause(e);
-            throw said;
+            failure.initCause(e);
+            throw failure;
         }
     }
 
@@ -161,8 +161,8 @@ public record NodeStorage(
             LogDevice device = storage.files(disk);
             NodeMetadataFile metadata = NodeMetadataFile.open(device, fresh);
             RandomGenerator random = environment.random();
-            LogOpener choice = new LogOpener(config, storage, directory, device, random, environment.clock());
-            return open(origin, groups, placed, new Opened(release, disk, metadata, choice), environment);
+            LogOpener opener = new LogOpener(config, storage, directory, device, random, environment.clock());
+            return open(origin, groups, placed, new Opened(release, disk, metadata, opener), environment);
         } catch (RuntimeException e) {
             release.run();
             throw translated(e);
@@ -213,7 +213,7 @@ public record NodeStorage(
         all.forEach(this::restored);
     }
 
-    private record Opened(Runnable release, LogDevice disk, NodeMetadataFile metadata, LogOpener choice) {
+    private record Opened(Runnable release, LogDevice disk, NodeMetadataFile metadata, LogOpener opener) {
         Runnable supervise() {
             return disk instanceof FileDevice real ? real.supervise() : () -> {};
         }
@@ -235,8 +235,8 @@ public record NodeStorage(
             Set<Integer> placed,
             Opened directory,
             NodeEnvironment environment) {
-        LogDevice device = directory.choice.device();
-        String id = directory.choice.config().node().id();
+        LogDevice device = directory.opener.device();
+        String id = directory.opener.config().node().id();
         ClusterId computed = origin.cluster();
         Optional<LogIdentity> known = IdentityFile.peek(device);
         known.ifPresent(NodeStorage::requireComplete);
@@ -244,16 +244,16 @@ public record NodeStorage(
                 .orElseGet(() -> new UUID(computed.high(), computed.low()));
         LogOwner owner = new LogOwner(cluster, id, NodeKey.of(id));
         LogStore log =
-                environment.log(directory.choice.open(owner, known.isPresent(), groups, directory.metadata.metadata()));
+                environment.log(directory.opener.open(owner, known.isPresent(), groups, directory.metadata.metadata()));
         SnapshotStore snapshots = null;
         try {
-            Optional<SnapshotStore> custom = directory.choice.storage().snapshots(owner, directory.choice.directory());
-            snapshots = compress(custom.orElseGet(() -> snapshotFiles(owner, device)), directory.choice.config());
+            Optional<SnapshotStore> custom = directory.opener.storage().snapshots(owner, directory.opener.directory());
+            snapshots = compress(custom.orElseGet(() -> snapshotFiles(owner, device)), directory.opener.config());
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
             // Considers all groups, because a newly added one has no entries.
             boolean empty = isEmpty(log);
             InitialEntries first = new InitialEntries(log, snapshots, groups, placed);
-            NodeMetadata metadata = judged(directory.metadata.metadata(), empty, first, id);
+            NodeMetadata metadata = reconcile(directory.metadata.metadata(), empty, first, id);
             ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
             if (metadata.resident() && !directory.metadata.metadata().resident()) {
                 // The flag must be durable before a group's first entry depends on it.
@@ -263,15 +263,15 @@ public record NodeStorage(
                 throw rejected("muster.data.dir: the directory was made for another cluster (" + inForce
                         + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
             }
-            boolean witness = directory.choice.config().membership().witness();
+            boolean witness = directory.opener.config().membership().witness();
             // Blank metadata (lost, or from an interrupted first start) does not show the role.
             if (!empty && metadata.starts() > 0) {
                 requireRole(metadata, witness);
             }
-            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
-            warnIfAlone(directory.choice.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
+            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.isJoining());
+            warnIfAlone(directory.opener.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
-            NodeMetadata next = next(metadata, empty, directory.choice.random());
+            NodeMetadata next = next(metadata, empty, directory.opener.random());
             directory.metadata.write(next.ofWitness(witness));
             Runnable release = closing(snapshots, directory.release);
             NodeStorage opened = new NodeStorage(
@@ -283,8 +283,8 @@ public record NodeStorage(
                     snapshots,
                     known.orElse(null),
                     directory.supervise());
-            opened.requireIntact(groups, directory.choice.config().storage().retired());
-            custom.ifPresent(apart -> noteElsewhere(device));
+            opened.requireIntact(groups, directory.opener.config().storage().retired());
+            custom.ifPresent(apart -> markCustomSnapshots(device));
             return opened;
         } catch (RuntimeException e) {
             if (snapshots != null) {
@@ -301,7 +301,7 @@ public record NodeStorage(
     }
 
     /** Reconciles the stored metadata with the log, either of which may have been lost. */
-    private static NodeMetadata judged(NodeMetadata found, boolean empty, InitialEntries first, String id) {
+    private static NodeMetadata reconcile(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);
         boolean bootstrapped = !found.joins() && !found.met().isEmpty();
         if (empty && (bootstrapped || !first.snapshots().groups().isEmpty())) {
@@ -317,16 +317,16 @@ public record NodeStorage(
                     .map(data -> NodeMetadata.fresh(data, false))
                     .orElse(found);
         }
-        return metadata.arrives() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
+        return metadata.isJoining() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
     }
 
     /**
      * Creates the marker file which records that a custom storage holds the snapshots. Called after validation, so that
      * a misconfigured storage leaves no marker.
      */
-    private static void noteElsewhere(LogDevice device) {
-        if (!device.exists(ELSEWHERE)) {
-            device.create(ELSEWHERE, 0).close();
+    private static void markCustomSnapshots(LogDevice device) {
+        if (!device.exists(CUSTOM_MARKER)) {
+            device.create(CUSTOM_MARKER, 0).close();
             device.forceDirectory(SNAPSHOTS);
         }
     }
@@ -340,9 +340,9 @@ public record NodeStorage(
      * Opens the built-in store, unless a custom one was used. Without its snapshots an intact log would seem damaged.
      */
     private static SnapshotStore snapshotFiles(LogOwner owner, LogDevice device) {
-        if (device.exists(ELSEWHERE)) {
+        if (device.exists(CUSTOM_MARKER)) {
             throw new LogFailedException(
-                    ELSEWHERE,
+                    CUSTOM_MARKER,
                     0,
                     "the snapshots of this node are in a custom storage that is not configured now:"
                             + " name it as at the last start, or start with an empty directory",
@@ -382,7 +382,8 @@ public record NodeStorage(
                 // No recorded start means that the metadata was lost too.
                 boolean meant = metadata.starts() == 0
                         || (member != null
-                                && metadata.isMeant(group, MemberInfo.of(member).data()));
+                                && metadata.refersToThisDirectory(
+                                        group, MemberInfo.of(member).data()));
                 if (meant && then.electorate().decidedBy(voter -> voter == self)) {
                     throw rejected("muster.data.dir: the log is empty, but there is a snapshot of group " + group
                             + " at entry " + mark.last().index() + ", and no other voter has what came after it:"
@@ -427,7 +428,7 @@ public record NodeStorage(
     }
 
     private static MusterException translated(RuntimeException e) {
-        MusterException said =
+        MusterException failure =
                 switch (e) {
                     case MusterException ours -> ours;
                     case LogDamagedException damaged ->
@@ -449,17 +450,17 @@ public record NodeStorage(
                         new StorageException(
                                 StorageException.Reason.FAILED, Outcome.DEFINITE, String.valueOf(e.getMessage()), null);
                 };
-        if (said != e) {
-            said.initCause(e);
+        if (failure != e) {
+            failure.initCause(e);
         }
-        return said;
+        return failure;
     }
 
     /** Returns the rejection of a directory that is locked or belongs to another node. */
     static DeploymentRejectedException foreign(LogFailedException e) {
-        DeploymentRejectedException said = rejected("muster.data.dir: " + e.getMessage());
-        said.initCause(e);
-        return said;
+        DeploymentRejectedException failure = rejected("muster.data.dir: " + e.getMessage());
+        failure.initCause(e);
+        return failure;
     }
 
     static DeploymentRejectedException rejected(String text) {

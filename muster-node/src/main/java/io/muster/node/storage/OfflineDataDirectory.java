@@ -82,7 +82,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     @Override
     public void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each) {
         locked(() -> DirectoryLock.takeToRead(directory), () -> {
-            LogDevice device = untouched();
+            LogDevice device = readOnlyDevice();
             try (LogStore custom = custom(device)) {
                 if (custom == null) {
                     LogCheck.dumpPayloads(device, (record, payload) -> each.accept(shown(record), payload));
@@ -153,7 +153,7 @@ public final class OfflineDataDirectory implements DataDirectory {
             // Creating the directory would report a mistyped path as healthy.
             throw new DeploymentRejectedException(List.of("MUSTER-1508 there is no directory " + directory));
         }
-        LogDevice device = untouched();
+        LogDevice device = readOnlyDevice();
         if (Stream.of(IdentityFile.NAME, NodeMetadataFile.NAME, LOG, SNAPSHOTS).noneMatch(device::exists)) {
             throw NodeStorage.rejected(
                     directory + " holds no data of a node: give the directory that muster.data.dir names");
@@ -219,12 +219,12 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /** Returns a read-only device. It is wrapped twice, because a custom storage may substitute a writable device. */
-    private LogDevice untouched() {
+    private LogDevice readOnlyDevice() {
         return new ReadOnlyDevice(storage.files(new ReadOnlyDevice(directory)));
     }
 
     private List<Finding> inspect() {
-        LogDevice device = untouched();
+        LogDevice device = readOnlyDevice();
         LogCheck log = new LogCheck(device);
         List<Finding> findings = new ArrayList<>();
         log.run().forEach(found -> findings.add(shown(found)));
@@ -296,7 +296,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         LogDevice device = storage.files(new FileDevice(directory));
         try {
             if (any(findings, Meaning.LOST)) {
-                return new Repair(findings, true, Optional.of(beginAnew(device, others)));
+                return new Repair(findings, true, Optional.of(quarantineAndMoveData(device, others)));
             }
             List<String> spare = findings.stream()
                     .filter(finding -> finding.meaning() == Meaning.SPARE)
@@ -318,7 +318,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /** Quarantines the node and moves its data to a {@code damaged-N} directory, which it returns. */
-    private Path beginAnew(LogDevice device, boolean others) throws IOException {
+    private Path quarantineAndMoveData(LogDevice device, boolean others) throws IOException {
         // Ignores blank metadata, with which a failed start may have replaced a damaged file.
         NodeMetadata known = NodeMetadataFile.peek(device)
                 .filter(found -> found.starts() > 0 || found.quarantined())

@@ -162,7 +162,7 @@ public final class ReplicaFloors {
         }
         Set<Integer> present = log.groups();
         markNew(placed.stream()
-                .filter(group -> next.arrives() || (found.arrives() && present.contains(group)))
+                .filter(group -> next.isJoining() || (found.isJoining() && present.contains(group)))
                 .toList());
     }
 

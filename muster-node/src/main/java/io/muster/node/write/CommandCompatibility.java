@@ -86,7 +86,7 @@ public final class CommandCompatibility {
      * Returns whether a refusal says that a member's release lacks the command. Such a call fails at once, because the
      * upgrade may take long and retries would block later calls.
      */
-    static boolean says(MusterException refusal) {
+    static boolean isVersionRefusal(MusterException refusal) {
         return refusal instanceof NotReadyException && refusal.getMessage().contains(WHY);
     }
 }

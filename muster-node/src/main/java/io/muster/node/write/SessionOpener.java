@@ -94,12 +94,12 @@ public final class SessionOpener {
 
     /** Gives a call that was certainly not applied an id of the present session. */
     NodeSession rebind(WriteCall call) {
-        NodeSessions.Drawn drawn = sessions.drawForUse();
-        call.session = drawn.session();
-        call.id = drawn.id();
-        call.envelope =
-                Envelope.rebound(call.envelope, drawn.id(), drawn.session().ackBelow());
-        return drawn.session();
+        NodeSessions.Allocation allocation = sessions.allocateAndClaim();
+        call.session = allocation.session();
+        call.id = allocation.id();
+        call.envelope = Envelope.rebound(
+                call.envelope, allocation.id(), allocation.session().ackBelow());
+        return allocation.session();
     }
 
     /** Keeps the id of a failed call reserved while its caller may retry. */

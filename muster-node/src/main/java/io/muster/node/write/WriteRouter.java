@@ -229,7 +229,7 @@ public final class WriteRouter {
         if (call.settled()) {
             return;
         }
-        if (CommandCompatibility.says(refusal)
+        if (CommandCompatibility.isVersionRefusal(refusal)
                 || refusal instanceof CommandRejectedException
                 || (refusal instanceof OverloadedException && failsFast(call))) {
             fail(call, failures.finalFailure(call), now);
@@ -351,7 +351,7 @@ public final class WriteRouter {
             outstanding.removeLast();
         }
         sessions.tick(now);
-        askAgain(now);
+        resendOpening(now);
         retry(now);
     }
 
@@ -368,7 +368,7 @@ public final class WriteRouter {
      * Resends the call that opens the session, because a reply can be lost on a live connection. That call has no
      * deadline, and all others wait for it.
      */
-    private void askAgain(long now) {
+    private void resendOpening(long now) {
         WriteCall call = opening;
         if (call == null || now - openingSentAt < election.toNanos()) {
             return;
@@ -393,7 +393,7 @@ public final class WriteRouter {
     }
 
     /** Retries the calls that this loop iteration has unblocked. */
-    public void turn(long now) {
+    public void retryUnblocked(long now) {
         if (woken) {
             woken = false;
             retry(now);

@@ -13,7 +13,7 @@ class NodeSessionTest {
     private final NodeSession session = new NodeSession(7);
 
     /** Allocates enough sequence numbers that all earlier ones can be acknowledged. */
-    private void drawNewer() {
+    private void allocateNewer() {
         for (int i = 0; i < NodeSession.KEPT; i++) {
             session.draw();
         }
@@ -27,7 +27,7 @@ class NodeSessionTest {
         assertEquals(3, session.draw());
         session.resolve(1);
         session.resolve(3);
-        drawNewer();
+        allocateNewer();
         assertEquals(2, session.ackBelow());
         session.resolve(2);
         session.advance();
@@ -44,7 +44,7 @@ class NodeSessionTest {
         long next = session.draw();
         assertEquals(NodeSession.WINDOW + 1, next);
         session.resolve(1); // same slot as next
-        drawNewer();
+        allocateNewer();
         assertEquals(next, session.ackBelow());
     }
 
@@ -52,13 +52,13 @@ class NodeSessionTest {
     void hungCallExhaustsTheWindowAndCausesANewSession() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
-        long hanging = sessions.draw().id().sequence();
+        long hanging = sessions.allocate().id().sequence();
         for (int i = 1; i < NodeSession.WINDOW; i++) {
-            NodeSessions.Drawn drawn = sessions.draw();
+            NodeSessions.Allocation drawn = sessions.allocate();
             assertSame(first, drawn.session());
             drawn.session().resolve(drawn.id().sequence());
         }
-        NodeSessions.Drawn drawn = sessions.draw();
+        NodeSessions.Allocation drawn = sessions.allocate();
         assertNotEquals(first.id, drawn.session().id);
         assertEquals(1, drawn.id().sequence());
         first.advance();
@@ -80,15 +80,15 @@ class NodeSessionTest {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
         first.state = NodeSession.State.GONE;
-        assertNotEquals(first.id, sessions.draw().session().id);
+        assertNotEquals(first.id, sessions.allocate().session().id);
     }
 
     @Test
     void idAllocatedForACallCannotBeClaimedAgain() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
-        NodeSessions.Drawn drawn = sessions.drawForUse();
+        NodeSessions.Allocation drawn = sessions.allocateAndClaim();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");
-        NodeSessions.Drawn later = sessions.draw();
+        NodeSessions.Allocation later = sessions.allocate();
         assertTrue(later.session().claim(later.id().sequence()), "its first use is still to come");
     }
 
@@ -100,7 +100,7 @@ class NodeSessionTest {
         assertFalse(session.claim(1));
         session.resolve(1);
         assertFalse(session.claim(1));
-        drawNewer();
+        allocateNewer();
         assertEquals(2, session.ackBelow());
     }
 
@@ -116,7 +116,7 @@ class NodeSessionTest {
         session.resolve(1);
         assertFalse(session.claim(next));
         session.resolve(next);
-        drawNewer();
+        allocateNewer();
         assertEquals(next + 1, session.ackBelow());
     }
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class WatchesTest {
     /** A group view whose values the test sets. */
-    private static final class Scene implements GroupView {
+    private static final class FakeView implements GroupView {
         private volatile @Nullable String leader;
         private volatile long leadingTerm;
         private volatile @Nullable String reason = "MUSTER-0102 nobody leads";
@@ -65,8 +65,8 @@ class WatchesTest {
         }
     }
 
-    private final Scene scene = new Scene();
-    private final Watches watches = new Watches("default", config(), NodeEnvironment.REAL, scene);
+    private final FakeView view = new FakeView();
+    private final Watches watches = new Watches("default", config(), NodeEnvironment.REAL, view);
 
     private static MusterConfig config() {
         Map<String, String> keys = Map.of("muster.preset", "testing", "muster.node.id", "n1");
@@ -75,7 +75,7 @@ class WatchesTest {
 
     @Test
     void conditionThatAlreadyHoldsCompletesAtOnceWithoutAWatch() {
-        scene.leader = "n2";
+        view.leader = "n2";
         assertEquals("n2", watches.leaderElected().getNow(""));
         assertEquals("n2", watches.isFollower().getNow(""));
         assertEquals("n2", watches.leaderIs("n2").getNow(""));
@@ -89,16 +89,16 @@ class WatchesTest {
         CompletableFuture<String> ready = watches.online();
         watches.evaluate();
         assertFalse(leads.isDone());
-        scene.leadingTerm = 7;
+        view.leadingTerm = 7;
         watches.evaluate();
         assertEquals(7, leads.join());
         assertFalse(ready.isDone());
-        scene.leadingTerm = 0;
+        view.leadingTerm = 0;
         CompletableFuture<Long> again = watches.isLeader();
         watches.evaluate();
         assertFalse(again.isDone());
-        scene.leadingTerm = 9;
-        scene.reason = null;
+        view.leadingTerm = 9;
+        view.reason = null;
         watches.evaluate();
         assertEquals(9, again.join());
         assertEquals("n1", ready.join());
@@ -107,14 +107,14 @@ class WatchesTest {
 
     @Test
     void leaderChangedIgnoresReelectionOfTheSameNode() {
-        scene.leader = "n2";
+        view.leader = "n2";
         CompletableFuture<String> changed = watches.leaderChanged();
-        scene.leader = null;
+        view.leader = null;
         watches.evaluate();
-        scene.leader = "n2";
+        view.leader = "n2";
         watches.evaluate();
         assertEquals(1, watches.open());
-        scene.leader = "n3";
+        view.leader = "n3";
         watches.evaluate();
         assertEquals("n3", changed.join());
     }
@@ -123,10 +123,10 @@ class WatchesTest {
     void indexConditionCompletesWhenTheIndexIsExceeded() {
         CompletableFuture<Long> tenth = watches.applied().reaches(10);
         CompletableFuture<Long> committed = watches.committed().reaches(1);
-        scene.applied = 9;
+        view.applied = 9;
         watches.evaluate();
         assertFalse(tenth.isDone());
-        scene.applied = 12;
+        view.applied = 12;
         watches.evaluate();
         assertEquals(12, tenth.join());
         assertFalse(committed.isDone());
@@ -146,21 +146,21 @@ class WatchesTest {
 
     @Test
     void memberCountUsesThePredicate() {
-        scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.LEARNER));
+        view.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.LEARNER));
         Conditions.Count voters = watches.members(Member::voter);
-        assertEquals(scene.members, watches.members(any -> true).atLeast(2).getNow(List.of()), "at once");
-        assertEquals(scene.members.subList(0, 1), voters.fewerThan(2).getNow(List.of()));
+        assertEquals(view.members, watches.members(any -> true).atLeast(2).getNow(List.of()), "at once");
+        assertEquals(view.members.subList(0, 1), voters.fewerThan(2).getNow(List.of()));
         assertEquals(0, watches.open());
 
         CompletableFuture<List<Member>> enough = voters.atLeast(2);
         watches.evaluate();
         assertEquals(1, watches.open());
-        scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.VOTER));
+        view.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.VOTER));
         evaluateUntil(enough);
-        assertEquals(scene.members, enough.join());
+        assertEquals(view.members, enough.join());
         CompletableFuture<List<Member>> few = voters.fewerThan(1);
         assertFalse(few.isDone());
-        scene.members = List.of();
+        view.members = List.of();
         evaluateUntil(few);
         assertEquals(List.of(), few.join());
         watches.evaluate();
@@ -176,13 +176,13 @@ class WatchesTest {
         });
         CompletableFuture<List<Member>> later = faulty.atLeast(1);
         CompletableFuture<Long> leads = watches.isLeader();
-        scene.members = List.of(member("n1", Member.Role.VOTER));
+        view.members = List.of(member("n1", Member.Role.VOTER));
         evaluateUntil(later);
         for (CompletableFuture<?> each : List.of(later, faulty.atLeast(1))) {
             assertEquals(
                     thrown, assertThrows(CompletionException.class, each::join).getCause());
         }
-        scene.leadingTerm = 7;
+        view.leadingTerm = 7;
         watches.evaluate();
         assertEquals(7, leads.join());
     }
@@ -202,17 +202,17 @@ class WatchesTest {
                     }
                 })
                 .atLeast(1);
-        scene.members = List.of(member("n1", Member.Role.VOTER));
+        view.members = List.of(member("n1", Member.Role.VOTER));
         watches.evaluate();
         assertTrue(entered.await(1, TimeUnit.MINUTES));
         CompletableFuture<Long> leads = watches.isLeader();
-        scene.leadingTerm = 7;
+        view.leadingTerm = 7;
         watches.evaluate();
         watches.evaluate();
         assertEquals(7, leads.join());
         assertEquals(1, calls.get(), "not asked again before it has answered");
         gate.countDown();
-        assertEquals(scene.members, slow.join());
+        assertEquals(view.members, slow.join());
     }
 
     @Test
@@ -244,10 +244,10 @@ class WatchesTest {
 
     @Test
     void closeCompletesAllOpenWatches() {
-        scene.reason = null;
+        view.reason = null;
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> offline = watches.offline();
-        scene.reason = "MUSTER-0103 this node is stopping";
+        view.reason = "MUSTER-0103 this node is stopping";
         watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
         assertEquals("MUSTER-0103 this node is stopping", offline.join(), "that is what it had waited for");
         for (CompletableFuture<Long> each : List.of(leads, watches.isLeader())) {

@@ -33,13 +33,13 @@ class NodeLoopTest {
     private final List<Input> steps = new ArrayList<>();
     private final PlainGroupContext groupContext =
             new PlainGroupContext(new ElectionTiming(10, 100, 50, 26, 20), new Steps());
-    private final Sleepy transport = new Sleepy();
+    private final PausingTransport transport = new PausingTransport();
     private final TickClock clock =
             new TickClock(0, groupContext.groupContext(1).node().config().timing());
     private final NodeLoop loop = new NodeLoop(transport, clock, new Nobody(), 10);
 
     /** A transport whose poll advances the clock and then delivers a new message. */
-    private final class Sleepy implements Transport {
+    private final class PausingTransport implements Transport {
         private long sleeps;
 
         @Override
@@ -119,7 +119,7 @@ class NodeLoopTest {
     }
 
     /** Runs one iteration as the loop's thread would. */
-    private void turn() {
+    private void runIteration() {
         long now = groupContext.now;
         if (loop.doWork(now) == 0) {
             loop.idle(now);
@@ -141,12 +141,12 @@ class NodeLoopTest {
     @Tag("RD4")
     void clockAdvancesBeforeAReceivedMessageIsHandled() {
         loop.add(new GroupDriver(groupContext.groupContext(1, 2, 3), loop));
-        turn();
+        runIteration();
         // The thread pauses for ten seconds between reading the clock and the socket. A voter that dated the heartbeat
         // before the pause would not honor the lease.
         transport.sleeps = 10_000 * MILLI;
         while (steps.stream().noneMatch(Input.Received.class::isInstance)) {
-            turn();
+            runIteration();
         }
         Input.Tick last = steps.stream()
                 .takeWhile(step -> !(step instanceof Input.Received))

@@ -63,13 +63,13 @@ class PendingReadsTest {
     void readsOfOneIterationShareAReadIndexRequest() {
         ReadCall a = arrive();
         ReadCall b = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(1, asked.size());
         gate.answered(asked.get(0), 5, 5);
         assertEquals(List.of(5L), admitted);
         assertTrue(a.mayRun.settled());
         assertTrue(b.mayRun.settled());
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(1, asked.size());
     }
 
@@ -77,14 +77,14 @@ class PendingReadsTest {
     @Tag("RD2")
     void readThatArrivesDuringARequestWaitsForTheNextOne() {
         ReadCall early = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         ReadCall late = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(1, asked.size());
         gate.answered(asked.get(0), 5, 5);
         assertTrue(early.mayRun.settled());
         assertFalse(late.mayRun.settled());
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(2, asked.size());
         gate.answered(asked.get(0), 9, 9);
         assertFalse(late.mayRun.settled(), "an answer to a question from before it came says nothing");
@@ -96,10 +96,10 @@ class PendingReadsTest {
     @Tag("RD2")
     void unansweredRequestIsRepeatedWithANewId() {
         ReadCall call = arrive();
-        gate.turn(0);
-        gate.turn(1);
+        gate.sendRequests(0);
+        gate.sendRequests(1);
         assertEquals(1, asked.size());
-        gate.turn(200_000_000);
+        gate.sendRequests(200_000_000);
         assertEquals(2, asked.size());
         assertTrue(asked.get(1) > asked.get(0));
         gate.answered(asked.get(0), 5, 5);
@@ -110,7 +110,7 @@ class PendingReadsTest {
     @Tag("RD3")
     void aConfirmedReadWaitsUntilItsIndexIsApplied() {
         ReadCall call = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.answered(asked.get(0), 7, 5);
         gate.applied(6);
         assertFalse(call.mayRun.settled());
@@ -122,7 +122,7 @@ class PendingReadsTest {
     void aReadThatIsNotConfirmedInTimeSaysWhatItWaitedFor() {
         gate.leaderIs(2, 0);
         ReadCall call = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.tick(DEADLINE - 1);
         assertFalse(call.mayRun.settled());
         gate.tick(DEADLINE);
@@ -133,7 +133,7 @@ class PendingReadsTest {
     void aReadThatIsNotAppliedInTimeNamesTheIndex() {
         gate.leaderIs(2, 0);
         ReadCall call = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.answered(asked.get(0), 7, 5);
         gate.tick(DEADLINE);
         MusterException failure = failure(call);
@@ -145,13 +145,13 @@ class PendingReadsTest {
     @Test
     void timeoutReportsAMissingLeaderOrQuorum() {
         ReadCall nobody = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.tick(DEADLINE);
         assertInstanceOf(NoQuorumException.class, failure(nobody));
 
         gate.leaderIs(2, 0);
         ReadCall alone = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.refused(asked.get(1), new Refusal.NoQuorum(1, 2), 0);
         gate.tick(DEADLINE);
         assertTrue(String.valueOf(failure(alone).getMessage()).contains("reaches 1 voters and needs 2"));
@@ -160,15 +160,15 @@ class PendingReadsTest {
     @Test
     void refusedRequestIsRepeatedAfterAPauseOrWhenALeaderAppears() {
         arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.refused(asked.get(0), new Refusal.NotLeader(0), 0);
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(1, asked.size());
-        gate.turn(10_000_000);
+        gate.sendRequests(10_000_000);
         assertEquals(2, asked.size());
         gate.refused(asked.get(1), new Refusal.NotLeader(0), 10_000_000);
         gate.leaderIs(3, 10_000_001);
-        gate.turn(10_000_001);
+        gate.sendRequests(10_000_001);
         assertEquals(3, asked.size());
     }
 
@@ -176,7 +176,7 @@ class PendingReadsTest {
     void leaseReadsUseASeparateRequest() {
         ReadCall sure = arrive();
         ReadCall cheap = arrive(ReadCall.Need.LEADER, 0);
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(List.of(false, true), byLease);
         gate.answered(asked.get(1), 5, 5);
         assertTrue(cheap.mayRun.settled());
@@ -191,7 +191,7 @@ class PendingReadsTest {
         ReadCall far = arrive(ReadCall.Need.INDEX, 9);
         ReadCall near = arrive(ReadCall.Need.INDEX, 7);
         assertTrue(there.mayRun.settled());
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(List.of(), asked);
         gate.applied(8);
         assertTrue(near.mayRun.settled());
@@ -205,11 +205,11 @@ class PendingReadsTest {
     void sessionReadAsksTheQuorumOnlyForAnIndexNotKnownToBeCommitted() {
         ReadCall there = arrive(ReadCall.Need.SEEN, APPLIED);
         ReadCall underway = arrive(ReadCall.Need.SEEN, COMMITTED);
-        gate.turn(0);
+        gate.sendRequests(0);
         assertTrue(there.mayRun.settled());
         assertEquals(List.of(), asked);
         ReadCall ahead = arrive(ReadCall.Need.SEEN, COMMITTED + 1);
-        gate.turn(0);
+        gate.sendRequests(0);
         assertEquals(List.of(false), byLease);
         gate.applied(COMMITTED);
         assertTrue(underway.mayRun.settled());
@@ -223,7 +223,7 @@ class PendingReadsTest {
     void stalenessIsMeasuredFromTheTimeOfTheRequest() {
         assertFalse(readLeases.known());
         arrive();
-        gate.turn(1_000);
+        gate.sendRequests(1_000);
         gate.answered(asked.get(0), 7, 5);
         assertFalse(readLeases.known(), "not before index 7 is applied");
         gate.applied(7);
@@ -235,10 +235,10 @@ class PendingReadsTest {
     @Tag("L5")
     void closeFailsPendingReadsInEveryStage() {
         ReadCall confirmed = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         gate.answered(asked.get(0), 7, 5);
         ReadCall asking = arrive();
-        gate.turn(0);
+        gate.sendRequests(0);
         ReadCall fresh = arrive();
         gate.close(new NotReadyException(Phase.STOPPING, "stops", null));
         for (ReadCall call : List.of(confirmed, asking, fresh)) {

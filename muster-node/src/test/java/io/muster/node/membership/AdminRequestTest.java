@@ -22,11 +22,12 @@ class AdminRequestTest {
             List.of(new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true).encode())));
 
     private static List<Change> open(Membership group, MemberChange... changes) {
-        return AdminRequest.members(List.of(changes)).against(group, AdminRequestTest::spoken, key -> true);
+        return AdminRequest.members(List.of(changes))
+                .against(group, AdminRequestTest::withHandshakeAddress, key -> true);
     }
 
     /** Adds the address that a handshake would have reported. */
-    private static MemberInfo spoken(long key, MemberInfo logged) {
+    private static MemberInfo withHandshakeAddress(long key, MemberInfo logged) {
         return logged.at("h" + key + ":1");
     }
 
@@ -45,11 +46,15 @@ class AdminRequestTest {
     void witnessCannotBecomeTheOnlyVoterEvenIfTheLogLacksItsFlag() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         assertEquals(
-                2, others.against(THREE, AdminRequestTest::spoken, key -> true).size());
+                2,
+                others.against(THREE, AdminRequestTest::withHandshakeAddress, key -> true)
+                        .size());
         IllegalArgumentException refused = assertThrows(
                 IllegalArgumentException.class,
                 () -> others.against(
-                        THREE, (key, logged) -> spoken(key, logged).witness(key == NodeKey.of("n1")), key -> true));
+                        THREE,
+                        (key, logged) -> withHandshakeAddress(key, logged).witness(key == NodeKey.of("n1")),
+                        key -> true));
         assertEquals("no voter with a state would be left", refused.getMessage());
         IllegalArgumentException early = assertThrows(
                 IllegalArgumentException.class, () -> others.against(THREE, (key, logged) -> logged, key -> true));
@@ -61,7 +66,7 @@ class AdminRequestTest {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         IllegalArgumentException refused = assertThrows(
                 IllegalArgumentException.class,
-                () -> others.against(THREE, AdminRequestTest::spoken, key -> key != NodeKey.of("n1")));
+                () -> others.against(THREE, AdminRequestTest::withHandshakeAddress, key -> key != NodeKey.of("n1")));
         assertTrue(String.valueOf(refused.getMessage()).contains("[n1] never lead"), refused.getMessage());
     }
 

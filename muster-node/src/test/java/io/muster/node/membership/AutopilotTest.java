@@ -60,12 +60,12 @@ class AutopilotTest extends AdmissionFixture {
         assertEquals(Standing.LEARNER, after(Standing.VOTER, other, 10, 9).standing());
         assertEquals(
                 Standing.LEARNER,
-                after(Standing.LEARNER, other.rising(true), 10, 11).standing());
+                after(Standing.LEARNER, other.withPromotion(true), 10, 11).standing());
     }
 
     @Test
     void learnerIsPromotedOnlyAfterItHasLeftQuarantine() {
-        MemberInfo rising = MemberInfo.of("n2").withData(6).rising(true);
+        MemberInfo rising = MemberInfo.of("n2").withData(6).withPromotion(true);
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
         assertEquals(Standing.LEARNER, after(Standing.LEARNER, rising).standing());

@@ -25,8 +25,8 @@ class IdentityFenceTest extends AdmissionFixture {
         IdentityFence led = new IdentityFence(2, N1, admission, () -> naming(6));
         for (Message asked : List.of(
                 new Message.ReadIndex(2, N2, N1, 1, 1), new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {
-            assertFalse(ended.hears(asked));
-            assertTrue(led.hears(asked));
+            assertFalse(ended.accepts(asked));
+            assertTrue(led.accepts(asked));
         }
     }
 }

@@ -64,7 +64,7 @@ class OnlyVoterTest extends AdmissionFixture {
         IdentityFence group = fence(1);
         assertEquals(new Input.Disowned(true), group.takeDisowned());
         assertNull(group.takeDisowned(), "told once");
-        assertFalse(group.says(new Message.Vote(1, N1, N2, 5, true, 1, new EntryId(8, 4), false)));
+        assertFalse(group.maySend(new Message.Vote(1, N1, N2, 5, true, 1, new EntryId(8, 4), false)));
         status = status(naming("n1", 7), 3, 3);
         assertEquals(new Input.Disowned(false), group.takeDisowned());
 

@@ -57,7 +57,7 @@ class NodeMetadataFileTest {
     void maximumNumberOfPeersFitsIntoASlot() {
         NodeMetadata full = FRESH;
         for (long key = 1; key <= NodeMetadata.MET_MAX; key++) {
-            full = full.meeting(key, new NodeMetadata.Met(key, key, key)).started(-key);
+            full = full.withPeer(key, new NodeMetadata.Met(key, key, key)).started(-key);
         }
         assertEquals(NodeMetadata.INCARNATIONS_MAX, full.incarnations().size());
         open().write(full);

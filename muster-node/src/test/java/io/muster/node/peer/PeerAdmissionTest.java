@@ -121,22 +121,23 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.NOTHING, 7), false), "not newer");
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.AGAIN, 8), false));
         assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 8), false));
-        assertTrue(group.hears(word));
-        assertFalse(group.hears(vote));
-        assertTrue(group.hears(new Message.VoteReply(1, NodeKey.of("n3"), N1, 5, false, 1, true)));
+        assertTrue(group.accepts(word));
+        assertFalse(group.accepts(vote));
+        assertTrue(group.accepts(new Message.VoteReply(1, NodeKey.of("n3"), N1, 5, false, 1, true)));
 
         admission.tick(0);
-        assertFalse(group.hears(vote));
-        assertTrue(group.hears(new Message.Vote(1, N2, N1, 5, true, 1, new EntryId(8, 4), false)), "it holds entry 8");
+        assertFalse(group.accepts(vote));
+        assertTrue(
+                group.accepts(new Message.Vote(1, N2, N1, 5, true, 1, new EntryId(8, 4), false)), "it holds entry 8");
         // With the third node down, the readmission can be committed only if the vote of n2 already counts.
         status = status(naming(6), 8, 7);
         admission.tick(0);
-        assertTrue(group.hears(vote), "it stands in the log");
+        assertTrue(group.accepts(vote), "it stands in the log");
         status = status(THREE, 7, 7);
-        assertFalse(group.hears(vote), "and has gone from it again");
+        assertFalse(group.accepts(vote), "and has gone from it again");
         status = status(naming(6), 8, 8);
         admission.tick(0);
-        assertTrue(group.hears(vote));
+        assertTrue(group.accepts(vote));
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(5, 2, 102, Wish.NOTHING, 7), false), "the old data");
         assertNull(answer(6, 2, 102));
     }
@@ -148,13 +149,13 @@ class PeerAdmissionTest extends AdmissionFixture {
         IdentityFence late = fence(-5);
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
-        assertTrue(late.hears(vote));
+        assertTrue(late.accepts(vote));
         status = status(naming(5), 3, 3);
-        assertFalse(late.hears(vote), "the group knows it by what it had before");
-        assertFalse(late.hears(new Message.HeartbeatReply(-5, N2, N1, 5, 1, 0, 0)), "nor does it confirm a leader");
-        assertTrue(late.hears(new Message.Vote(-5, N2, N1, 5, true, 1, new EntryId(8, 4), false)));
+        assertFalse(late.accepts(vote), "the group knows it by what it had before");
+        assertFalse(late.accepts(new Message.HeartbeatReply(-5, N2, N1, 5, 1, 0, 0)), "nor does it confirm a leader");
+        assertTrue(late.accepts(new Message.Vote(-5, N2, N1, 5, true, 1, new EntryId(8, 4), false)));
         status = status(naming(6), 4, 4);
-        assertTrue(late.hears(vote));
+        assertTrue(late.accepts(vote));
     }
 
     /** Here n1 itself has lost its data, and only another group has readmitted it. */
@@ -162,15 +163,15 @@ class PeerAdmissionTest extends AdmissionFixture {
     void nodeWithALostDirectoryDoesNotVoteInAGroupBeforeReadmission() {
         Message vote = new Message.Vote(-5, N1, N2, 5, true, 1, new EntryId(8, 4), false);
         IdentityFence late = fence(-5);
-        assertTrue(late.says(vote));
+        assertTrue(late.maySend(vote));
         status = status(Membership.NONE, 0, 0);
-        assertFalse(late.says(vote), "an initial member of the group has its first entry");
-        assertTrue(late.says(new Message.HeartbeatReply(-5, N1, N2, 5, 1, 0, 0)), "it can be brought up to date");
+        assertFalse(late.maySend(vote), "an initial member of the group has its first entry");
+        assertTrue(late.maySend(new Message.HeartbeatReply(-5, N1, N2, 5, 1, 0, 0)), "it can be brought up to date");
         long lost = metadata.now().data() + 1;
         status = status(naming("n1", lost), 1, 1);
-        assertFalse(late.says(vote));
+        assertFalse(late.maySend(vote));
         status = status(naming("n1", metadata.now().data()), 2, 2);
-        assertTrue(late.says(vote));
+        assertTrue(late.maySend(vote));
     }
 
     @Test

@@ -48,7 +48,7 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
     void receive(Sent sent) {
         switch (sent.call) {
             case Call.SnapshotAsk ask -> snapshotWorker.tasks().offer(new SnapshotTask.Asked(sent.from, ask));
-            case Call.SnapshotPiece piece -> snapshotWorker.pieces().offer(new SnapshotTask.Arrived(sent.from, piece));
+            case Call.SnapshotPiece piece -> snapshotWorker.chunks().offer(new SnapshotTask.Arrived(sent.from, piece));
             case Call.SnapshotHeld held -> snapshotWorker.tasks().offer(new SnapshotTask.Held(sent.from, held));
             case Call.Propose propose -> throw new AssertionError(propose);
             case Call.Reply reply -> throw new AssertionError(reply);

@@ -37,7 +37,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         leader.receive(new SnapshotWorkerNode.Sent(2, 1, ask));
         run(70_000);
         assertEquals(1, follower.reports.size(), "told once, although a piece came late");
-        assertTrue(follower.snapshotWorker.pieces().isEmpty());
+        assertTrue(follower.snapshotWorker.chunks().isEmpty());
     }
 
     @Test

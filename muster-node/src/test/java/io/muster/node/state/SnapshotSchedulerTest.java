@@ -67,24 +67,24 @@ class SnapshotSchedulerTest {
     void writesOfOtherGroupsTriggerASnapshotOfAnIdleGroup() {
         write(3);
         logged += 4 * BYTES - 1;
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         assertEquals(List.of(), tasks());
         logged++;
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         SnapshotProgress due =
                 switch (tasks().getFirst()) {
-                    case SnapshotTask.Save save -> save.due;
-                    case SnapshotTask.Finish finish -> finish.due;
+                    case SnapshotTask.Save save -> save.progress;
+                    case SnapshotTask.Finish finish -> finish.progress;
                     case SnapshotTask other -> throw new AssertionError(other);
                 };
         assertEquals(3, due.retain, "a hundred entries may be those of a month");
 
         due.tail = state.mark();
         due.end();
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         assertEquals(0, loop.drain(event -> {}));
         logged += 4 * BYTES;
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         assertEquals(1, loop.drain(event -> {}), "without anything new what it has kept for followers goes as well");
     }
 
@@ -93,11 +93,11 @@ class SnapshotSchedulerTest {
     void nextSnapshotWaitsAsLongAsTheLastOneTook() {
         write(1_000);
         now = 50;
-        ((SnapshotTask.Finish) tasks().getFirst()).due.end();
+        ((SnapshotTask.Finish) tasks().getFirst()).progress.end();
         write(1_000);
-        scheduler.look(99);
+        scheduler.takeDueSnapshots(99);
         assertEquals(List.of(), tasks());
-        scheduler.look(100);
+        scheduler.takeDueSnapshots(100);
         assertEquals(1, tasks().size());
     }
 
@@ -108,7 +108,7 @@ class SnapshotSchedulerTest {
         List<SnapshotTask> saved = new ArrayList<>();
         workerSignal.wakeBy(() -> snapshotWorker.drain(task -> {
             saved.add(task);
-            ((SnapshotTask.Save) task).due.end();
+            ((SnapshotTask.Save) task).progress.end();
         }));
         for (int round = 1; round <= 2; round++) {
             workerSignal.sleep();
@@ -121,17 +121,17 @@ class SnapshotSchedulerTest {
     void largeStateIsSavedLessOften() {
         write(1);
         logged += 4 * BYTES;
-        scheduler.look(0);
-        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;
+        scheduler.takeDueSnapshots(0);
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;
         due.size = 10 * BYTES;
         due.end();
         write(1);
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         logged += 40 * BYTES - 1;
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         assertEquals(List.of(), tasks());
         logged++;
-        scheduler.look(0);
+        scheduler.takeDueSnapshots(0);
         assertEquals(1, tasks().size());
     }
 
@@ -139,7 +139,7 @@ class SnapshotSchedulerTest {
     void snapshotOfALargeShardWaitsUntilTheLogReachesHalfItsSize() {
         GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
         write(shard, 1_000);
-        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;
         due.size = 20 * BYTES;
         due.end();
         write(shard, 2_000);

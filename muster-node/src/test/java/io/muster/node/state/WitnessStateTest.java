@@ -63,24 +63,24 @@ class WitnessStateTest {
         SnapshotTask.Save head = pass(11, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(12, head.mark.last().index());
         assertEquals(members, head.mark.members());
-        assertEquals(12, head.due.retain, "others would keep 3");
+        assertEquals(12, head.progress.retain, "others would keep 3");
     }
 
     @Test
     void snapshotThatBecomesDueWhileTheWorkerIsBusyIsTakenLater() {
         SnapshotTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
-        assertTrue(scheduler.look(0), "it has to be asked again");
-        head.due.end();
-        assertFalse(scheduler.look(0));
+        assertTrue(scheduler.takeDueSnapshots(0), "it has to be asked again");
+        head.progress.end();
+        assertFalse(scheduler.takeDueSnapshots(0));
         assertEquals(24, heads().getFirst().mark.last().index());
     }
 
     @Test
     void failedSnapshotDoesNotCompactTheLog() {
         SnapshotTask.Save head = pass(10, EntryKind.COMMAND, Payload.EMPTY).getFirst();
-        SnapshotWorker.notTaken(1, head.mark, head.due, new IOException("planted"));
-        scheduler.look(Duration.ofHours(2).toNanos());
+        SnapshotWorker.notTaken(1, head.mark, head.progress, new IOException("planted"));
+        scheduler.takeDueSnapshots(Duration.ofHours(2).toNanos());
         assertEquals(0, loop.drain(event -> {}), "the loop hears of no snapshot");
     }
 

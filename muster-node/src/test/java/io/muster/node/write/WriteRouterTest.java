@@ -134,7 +134,7 @@ class WriteRouterTest {
         WriteCall mayCount = call(3);
         hasty.arrive(mayCount, 2);
         hasty.lost(mayCount, 3);
-        hasty.turn(4);
+        hasty.retryUnblocked(4);
         hasty.reply(full(sentToken()), 5);
         assertFalse(mayCount.settled(), "its first attempt may be in a log, so nothing definite can be said");
     }
@@ -164,7 +164,7 @@ class WriteRouterTest {
         calls.arrive(here, 0);
         calls.lost(here, 1);
         calls.leaderIs(LEADER, false, 2);
-        calls.turn(2);
+        calls.retryUnblocked(2);
         CompletionException told = assertThrows(CompletionException.class, here.future::join);
         assertInstanceOf(CommandTimeoutException.class, told.getCause());
 
@@ -176,7 +176,7 @@ class WriteRouterTest {
         WriteCall sent = call(3);
         calls.arrive(sent, 4);
         calls.lost(sent, 5);
-        calls.turn(5);
+        calls.retryUnblocked(5);
         MusterException tooLarge = RefusalMapper.tooLarge(9, 8, null);
         calls.reply(refusal(sentToken(), tooLarge), 6);
         told = assertThrows(CompletionException.class, sent.future::join);
