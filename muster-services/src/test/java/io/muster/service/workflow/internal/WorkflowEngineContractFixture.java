@@ -57,7 +57,7 @@ public abstract class WorkflowEngineContractFixture {
 
         String b(String effect);
 
-        /** A pure step that returns another value each time, and fails for an empty prefix. */
+        /** A pure step that returns another value each time, and fails for the prefixes "" and "overflow". */
         String draw(String prefix);
 
         /** A pure step that takes some time. */
@@ -131,6 +131,9 @@ public abstract class WorkflowEngineContractFixture {
         public String draw(String prefix) {
             if (prefix.isEmpty()) {
                 throw new WorkflowFailure("no prefix");
+            }
+            if (prefix.equals("overflow")) {
+                throw new StackOverflowError("too deep");
             }
             String value = prefix + draws.size();
             draws.add(value);

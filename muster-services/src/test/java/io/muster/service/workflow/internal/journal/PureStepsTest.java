@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowState;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
 class PureStepsTest extends JournalFixture {
@@ -177,5 +181,38 @@ class PureStepsTest extends JournalFixture {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> ActivityOptions.DEFAULT.withPure(true).withSql(true));
+    }
+
+    @Test
+    void anErrorFailsTheStepAndKeepsTheResultsBeforeIt() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> chain(work, 2) + work.draw("overflow"));
+        reach(run, WorkflowState.FAILED);
+        assertEquals(3, run.history().size());
+        assertEquals(List.of("x0", "x01"), draws);
+    }
+
+    @Test
+    void aStepThatHangsFailsAtItsTimeout() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> {
+            String value = chain(work, 2);
+            wf.compensate(() -> work.a("undo " + value));
+            work.ponder(Duration.ofDays(1).toMillis());
+            return "";
+        });
+        pass(ActivityOptions.DEFAULT.timeout());
+        reach(run, WorkflowState.FAILED);
+        assertEquals(List.of("undo x01"), effects);
+    }
+
+    @Test
+    void aRestoreRepeatsTheStepsThatWereHeldDuringTheBackup(@TempDir Path directory) throws Exception {
+        startHolding();
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        cluster.sim().await(cluster.fork("n1", () -> cluster.on("n1").backup(backup, LIMIT)));
+        cluster.sim().restore(Files.write(directory.resolve("backup"), backup.toByteArray()));
+        assertEquals("x23", restartAll("k").join(LIMIT));
+        assertEquals(List.of("x23"), effects);
     }
 }
