@@ -8,27 +8,27 @@ public final class Applied {
 
     /** The kinds of result. */
     public enum Kind {
-        /** The command was applied now; the result is its own. */
+        /** This entry applied the command and produced the result. */
         RESULT(1),
-        /** The command had been applied before, by its id or by its key; the result is the one of that time. */
+        /** An earlier entry with the same command id or idempotency key applied the command; its result is returned. */
         DUPLICATE(2),
-        /** The session is open. */
+        /** The entry opened or renewed a client session. */
         SESSION_OPENED(3),
         /**
-         * The session is unknown or has expired, so this entry did not apply the command. If the session was open
-         * before, no later entry will. An earlier entry may have, so the outcome is definite only for a single
-         * proposal.
+         * The client session is unknown or has expired, so this entry did not apply the command. An expired session
+         * never reopens, so no later entry will apply it either. If the command was proposed more than once, an earlier
+         * entry may have applied it.
          */
         SESSION_UNKNOWN(4),
         /**
          * The session has evicted this sequence number. This entry did not apply the command; an earlier one may have.
          */
         STALE(5),
-        /** The idempotency key belongs to another command: never applied. */
+        /** The command was not applied because its idempotency key was already used for a different command. */
         KEY_CONFLICT(6),
         /** An entry without a command. */
         NOTHING(7),
-        /** The bytes are not a command of this group in any build, and are never applied. */
+        /** The command was not applied because no version of the application could decode its bytes. */
         REJECTED(8);
 
         private final int code;
@@ -37,7 +37,9 @@ public final class Applied {
             this.code = code;
         }
 
-        /** Returns the number that enters the fingerprint, and must never change. */
+        /**
+         * Returns the code of this kind. It is stored in snapshots and hashed into digests, so it must never change.
+         */
         int code() {
             return code;
         }
@@ -90,11 +92,7 @@ public final class Applied {
         return kind;
     }
 
-    /**
-     * Result of the command.
-     *
-     * @return the bytes that the handler returned, not copied, never to be changed; empty without a result
-     */
+    /** Returns the encoded result of the command, empty if there is none. The caller must not modify the array. */
     public byte[] result() {
         return result;
     }

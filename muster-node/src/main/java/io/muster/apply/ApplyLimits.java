@@ -11,10 +11,13 @@ package io.muster.apply;
  * @param keyBytes bytes of idempotency keys and their results; the oldest are evicted
  */
 public record ApplyLimits(int sessions, int sequences, long sessionBytes, long resultBytes, long keyBytes) {
-    /** 100,000 sessions of 65,536 results, 32 MiB each and 128 MiB together, and 256 MiB of keys. */
+    /**
+     * The limits of a node: 100,000 sessions, 65,536 results or 32 MiB per session, 128 MiB for all results, and 256
+     * MiB for idempotency keys.
+     */
     public static final ApplyLimits DEFAULT = new ApplyLimits(100_000, 65_536, 32L << 20, 128L << 20, 256L << 20);
 
-    /** Checks that everything is positive. */
+    /** Checks that all limits are positive. */
     public ApplyLimits {
         if (sessions < 1 || sequences < 1 || sessionBytes < 1 || resultBytes < 1 || keyBytes < 1) {
             throw new IllegalArgumentException("apply limits must be positive: " + sessions + " sessions, " + sequences

@@ -23,12 +23,7 @@ public final class BulkFormat {
 
     private BulkFormat() {}
 
-    /**
-     * Returns the size of the encoded parts.
-     *
-     * @param parts commands or results
-     * @return bytes
-     */
+    /** Returns the number of bytes that {@link #pack} produces for a list of commands or results. */
     public static long size(List<? extends byte @Nullable []> parts) {
         long size = Integer.BYTES;
         for (byte[] part : parts) {
@@ -37,12 +32,7 @@ public final class BulkFormat {
         return size;
     }
 
-    /**
-     * Encodes parts.
-     *
-     * @param parts commands or results; null for the result of a rejected command
-     * @return a new array
-     */
+    /** Encodes a list of commands or results. A null element stands for the result of a rejected command. */
     public static byte[] pack(List<? extends byte @Nullable []> parts) {
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size(parts))).putInt(parts.size());
         for (byte[] part : parts) {
@@ -55,7 +45,7 @@ public final class BulkFormat {
         return out.array();
     }
 
-    /** Decodes commands, which are untrusted. */
+    /** Decodes and validates the commands of a bulk write. */
     static List<byte[]> commands(byte[] packed) {
         List<byte[]> commands = new ArrayList<>();
         for (byte[] part : unpack(packed)) {

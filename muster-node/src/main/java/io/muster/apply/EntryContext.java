@@ -17,7 +17,7 @@ final class EntryContext implements ApplyContext {
     private final String group;
     private final long millis;
     private final CommandId commandId;
-    /** Differs between groups and between indexes. */
+    /** The seed of the random numbers and UUIDs, derived from the group and the log index. */
     private final long seed;
 
     private @Nullable RandomGenerator random;
@@ -68,7 +68,10 @@ final class EntryContext implements ApplyContext {
         return present;
     }
 
-    /** Version 7 of RFC 9562: 48 bits of log time, then the counter and a hash of group, index and counter. */
+    /**
+     * Returns a deterministic version 7 UUID (RFC 9562): 48 bits of log time, a counter, and a hash of the group, index
+     * and counter.
+     */
     @Override
     public UUID nextUuid() {
         int counter = uuids++;
@@ -90,7 +93,7 @@ final class EntryContext implements ApplyContext {
         notices = new ArrayList<>(notices.subList(0, position));
     }
 
-    /** Returns what the command has published, in order. */
+    /** Returns the objects that the command passed to {@link #publish}, in order. */
     List<Object> notices() {
         return notices;
     }

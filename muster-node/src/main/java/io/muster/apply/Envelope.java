@@ -66,7 +66,7 @@ public final class Envelope {
      *
      * @param value the caller's key, 1 to 255 bytes in UTF-8
      * @param windowMillis how long its result is kept, in log time
-     * @param max keys kept at most once this one is added
+     * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
         /** Checks that both numbers are positive. */
@@ -79,11 +79,11 @@ public final class Envelope {
     }
 
     /**
-     * A decoded COMMAND.
+     * The decoded payload of a COMMAND entry.
      *
-     * @param millis leader time
-     * @param id of the logical call
-     * @param ackBelow results of smaller sequences have arrived at the caller
+     * @param millis the leader's time, in milliseconds since the epoch
+     * @param id the command id, which is the same for all retries
+     * @param ackBelow the client has received the results of all lower sequence numbers
      * @param key idempotency key, null for none
      * @param bytes the command itself
      * @param bulk whether the bytes hold several commands
@@ -104,24 +104,20 @@ public final class Envelope {
     /**
      * A decoded SESSION entry, which opens a session.
      *
-     * @param millis leader time
-     * @param session chosen by the client at random
+     * @param millis the leader's time, in milliseconds since the epoch
+     * @param session the session id, which the client chose at random
      * @param timeoutMillis idle time after which the session may expire
      * @param born an index that the client knew to be committed when it chose the session id
      */
     record Open(long millis, long session, long timeoutMillis, long born) {}
 
     /**
-     * Wraps a command.
+     * Wraps a copy of a command in an envelope that has no timestamp yet.
      *
-     * @param id of the logical call
-     * @param ackBelow results of smaller sequences have arrived and need not be kept; 0 if nothing is known. More than
-     * the
-     *     sequence itself counts as the sequence
-     * @param key idempotency key, null for none
-     * @param command its bytes, copied
-     * @return an envelope without a time
-     * @throws IllegalArgumentException if the key is empty, too long, or no Unicode text
+     * @param ackBelow the client has received the results of all lower sequence numbers, so replicas may discard them;
+     *     0 if unknown. It is capped at the command's own sequence number
+     * @param key the idempotency key, or null
+     * @throws IllegalArgumentException if the key is empty, too long or not well-formed Unicode
      */
     public static byte[] command(CommandId id, long ackBelow, @Nullable Key key, byte[] command) {
         byte[] text = key == null ? NO_KEY : utf8(key.value());
@@ -162,12 +158,10 @@ public final class Envelope {
      * {@code born} is not higher. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore draws another id
      * and a newer index, preferably that of the answer.
      *
-     * @param session chosen by the client at random, from 1
+     * @param session the positive session id, which the client chose at random
      * @param timeoutMillis the idle time after which it may expire, in log time
-     * @param born an index that the client knows to be committed as it draws the id, 0 if it knows none; the same in
-     * each
-     *     repetition of the call
-     * @return an envelope without a time
+     * @param born an index that the client knew to be committed when it chose the id, or 0; the same for all retries
+     * @return an envelope that has no timestamp yet
      */
     public static byte[] open(long session, long timeoutMillis, long born) {
         if (session < 1 || timeoutMillis < 1 || born < 0) {
@@ -197,11 +191,8 @@ public final class Envelope {
     }
 
     /**
-     * Stamps the leader's clock into an envelope that nothing else reads yet.
-     *
-     * @param envelope changed in place; the caller must not use it afterwards
-     * @param millis clock of the leader, ms since 1970
-     * @return what to propose
+     * Writes the leader's time, in milliseconds since the epoch, into an envelope and returns the payload to propose.
+     * The payload takes ownership of the array.
      */
     public static Payload stamp(byte[] envelope, long millis) {
         LONG.set(envelope, TIME, Math.max(0, millis));
@@ -209,12 +200,8 @@ public final class Envelope {
     }
 
     /**
-     * The same command under another id, for a command that was certainly not applied under the old one.
-     *
-     * @param envelope a COMMAND envelope
-     * @param id the new id
-     * @param ackBelow as in {@link #command}
-     * @return a copy without a time
+     * Returns a copy of a COMMAND envelope with a new command id and no timestamp. It must be certain that the command
+     * was not applied under its old id.
      */
     public static byte[] rebound(byte[] envelope, CommandId id, long ackBelow) {
         byte[] copy = envelope.clone();
@@ -227,12 +214,10 @@ public final class Envelope {
     }
 
     /**
-     * Checks an envelope that came from outside, before it is proposed: a committed entry that cannot be read would
-     * halt every replica.
+     * Validates an untrusted COMMAND or SESSION envelope before it is proposed. An unreadable entry would halt every
+     * replica once it is committed.
      *
-     * @param kind {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}
-     * @param envelope the bytes
-     * @throws MalformedEnvelopeException if {@link ReplicatedState} could not apply them
+     * @throws MalformedEnvelopeException if {@link ReplicatedState} could not apply the envelope
      */
     public static void check(EntryKind kind, byte[] envelope) {
         switch (kind) {
@@ -254,10 +239,8 @@ public final class Envelope {
     }
 
     /**
-     * Returns the id of the call in a COMMAND entry.
+     * Returns the command id in the payload of a COMMAND entry.
      *
-     * @param envelope the payload of the entry
-     * @return id of the logical call
      * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static CommandId commandId(Payload envelope) {
@@ -266,30 +249,19 @@ public final class Envelope {
         return id(in);
     }
 
-    /**
-     * Marks an envelope as a bulk write.
-     *
-     * @param envelope from {@link #command}, around the bytes of {@link BulkFormat#pack}; changed in place
-     */
+    /** Sets the bulk flag in a COMMAND envelope whose content was encoded by {@link BulkFormat#pack}. */
     public static void markBulk(byte[] envelope) {
         envelope[FLAGS] |= BULK;
     }
 
-    /**
-     * Returns whether an envelope is marked as a bulk write.
-     *
-     * @param envelope untrusted bytes of a COMMAND entry
-     * @return false also if they are too short
-     */
+    /** Returns whether a COMMAND envelope has the bulk flag; false if it is too short to have flags. */
     public static boolean isBulk(ByteBuffer envelope) {
         return envelope.limit() > FLAGS && (envelope.get(FLAGS) & BULK) != 0;
     }
 
     /**
-     * Returns the commands in an envelope.
+     * Returns the single command in a COMMAND envelope, or all commands of a bulk write.
      *
-     * @param envelope a COMMAND envelope
-     * @return one command, or those of a bulk write
      * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static List<byte[]> commands(byte[] envelope) {

@@ -15,7 +15,7 @@ final class Fingerprint {
 
     private Fingerprint() {}
 
-    /** Spreads each bit over all others; one to one. */
+    /** Applies the SplitMix64 mixing function, a bijection in which each input bit affects all output bits. */
     static long mix(long value) {
         long z = value + GOLDEN;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

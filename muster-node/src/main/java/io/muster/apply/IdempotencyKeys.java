@@ -96,7 +96,7 @@ final class IdempotencyKeys {
         bytes += kept.bytes();
     }
 
-    /** Extends the window of every key. */
+    /** Postpones the expiry of every key by the given time. */
     void extend(long millis) {
         List<Kept> all = new ArrayList<>();
         for (Kept oldest = order.first(); oldest != null; oldest = order.first()) {
@@ -109,7 +109,7 @@ final class IdempotencyKeys {
         }
     }
 
-    /** Drops keys whose window is over, from the oldest up to the first that must stay. */
+    /** Removes expired keys, oldest first, and stops at the first key that has not expired. */
     void sweep(long now) {
         Kept oldest = order.first();
         while (oldest != null && oldest.expiresAt <= now) {
@@ -124,7 +124,7 @@ final class IdempotencyKeys {
         bytes -= oldest.bytes();
     }
 
-    /** Captures the table, so that any thread can write it while it changes. */
+    /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
     Consumer<Packer> freeze() {
         Results<Kept> now = order.copy();
         return out -> {
@@ -138,7 +138,7 @@ final class IdempotencyKeys {
         };
     }
 
-    /** Fills an empty table. */
+    /** Restores this table, which must be empty, from a snapshot. */
     void read(Unpacker in) {
         long count = in.integer();
         for (long i = 0; i < count; i++) {

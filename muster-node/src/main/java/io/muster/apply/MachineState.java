@@ -28,17 +28,17 @@ sealed interface MachineState {
 
     void load(InputStream in);
 
-    /** Returns a canonical digest of the state, or 0 if only the state machine knows what its state is. */
+    /** Returns a canonical digest of the state, or 0 unless the state is saved from the machine's fields. */
     default long digest() {
         return 0;
     }
 
-    /** As {@link io.muster.spi.CommandHandler#freeze}. */
+    /** Captures the state so that another thread can write it, or returns null if that is not possible. */
     default @Nullable StateWriter freeze() {
         return null;
     }
 
-    /** As {@link io.muster.spi.CommandHandler#unsavable}. */
+    /** Returns the reason why the state cannot be saved, or null if it can. */
     default @Nullable String unsavable() {
         return null;
     }
@@ -86,7 +86,7 @@ sealed interface MachineState {
         }
     }
 
-    /** The state cannot be saved. */
+    /** The strategy for a state machine that cannot be saved; saving and loading throw. */
     record None(String reason) implements MachineState {
         @Override
         public void save(OutputStream out) {
@@ -104,14 +104,14 @@ sealed interface MachineState {
         }
     }
 
-    /** The fields are the state, as for a replicated bean. */
+    /** The strategy that saves and restores the fields of the state machine by reflection. */
     record ByFields(LiveState state, ObjectState fields, Object machine) implements MachineState {
         @Override
         public long digest() {
             try {
                 return fields.digest(machine);
             } catch (NotEncodableException e) {
-                // A cycle, for example, is the same on every replica.
+                // The failure, such as a cycle, is the same on every replica, so its path can serve as the digest.
                 return e.path().hashCode();
             }
         }
@@ -136,7 +136,7 @@ sealed interface MachineState {
         }
     }
 
-    /** The state machine implements saving and loading itself. */
+    /** The strategy that calls the state machine's own {@code save} and {@code load} methods. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
         /** Saves and loads the empty state once, so that most mistakes show before there is data to lose. */
         static ByParts tried(StateMachine<?, ?> machine, Parts parts) {

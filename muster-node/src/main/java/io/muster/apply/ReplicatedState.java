@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each command is checked in this order. If its session is unknown or has evicted the sequence number, it is
  * rejected. If its id has a stored result, that is returned. If its idempotency key has a stored result, that is
  * returned and also stored under the id. Otherwise it is applied. Every final result is stored under the id before it
- * is returned, so a retry never gets a different one (O9).
+ * is returned, so a retry never gets a different one.
  *
  * <p>Confined to its caller. After a failure, an instance rejects all calls.
  */
@@ -53,23 +53,16 @@ public final class ReplicatedState {
     private @Nullable String halted;
 
     /**
-     * An empty state, before the first entry.
+     * Creates an empty state with the default limits.
      *
-     * @param group the name of the group. If a deleted group may have had it, it ends in {@link #SUFFIX} and a number,
-     *     so that this group draws other ids and rejects that group's snapshots
-     * @param handler state of the application
+     * @param group the group name. If a deleted group may have had the same name, it ends in {@link #SUFFIX} and a
+     *     number, so that this group generates different UUIDs and rejects the old group's snapshots
      */
     public ReplicatedState(String group, CommandHandler handler) {
         this(group, handler, ApplyLimits.DEFAULT);
     }
 
-    /**
-     * An empty state with other bounds, the same on all replicas.
-     *
-     * @param group name of the group
-     * @param handler state of the application
-     * @param limits bounds on what is kept for repetitions
-     */
+    /** Creates an empty state with the given deduplication limits, which must be the same on all replicas. */
     public ReplicatedState(String group, CommandHandler handler, ApplyLimits limits) {
         this.group = group;
         this.name = group.substring(0, group.indexOf(SUFFIX) < 0 ? group.length() : group.indexOf(SUFFIX));
@@ -81,15 +74,11 @@ public final class ReplicatedState {
     }
 
     /**
-     * Restores a state that any replica has saved. Both give the same results and digests from then on.
+     * Restores a state from a snapshot of any replica, replacing the content of the handler.
      *
-     * @param group name of the group
-     * @param handler state of the application; what it holds is replaced
-     * @param limits bounds on what is kept for repetitions
-     * @param in what {@link #save} or {@link #freeze} has written, read to its end
-     * @return the state after the entry {@link #applied()}
+     * @param in the output of {@link #save} or {@link #freeze}; it is read to its end
      * @throws UnreadableStateException if the bytes are not such a state; the handler is then unusable
-     * @throws IOException only what {@code in} has thrown
+     * @throws IOException if reading from the stream fails
      */
     public static ReplicatedState load(String group, CommandHandler handler, ApplyLimits limits, InputStream in)
             throws IOException {
@@ -111,7 +100,10 @@ public final class ReplicatedState {
         return state;
     }
 
-    /** Returns why this state cannot be saved, so that its log cannot be compacted, or null if it can. */
+    /**
+     * Returns the reason why this state cannot be saved, or null if it can. Without snapshots, the log is never
+     * compacted.
+     */
     public @Nullable String unsavable() {
         return handler.unsavable();
     }
@@ -120,9 +112,9 @@ public final class ReplicatedState {
      * Writes the state. Nothing may be applied meanwhile, so prefer {@link #freeze}. Equal states give equal bytes if
      * the handler guarantees that. A failure leaves the state unchanged.
      *
-     * @param out where to, in pieces; not closed
-     * @throws IOException only what {@code out} has thrown
-     * @throws RuntimeException if the handler cannot write what it holds now
+     * @param out the destination, which is not closed
+     * @throws IOException if writing to the stream fails
+     * @throws RuntimeException if the handler cannot encode its current state
      */
     public void save(OutputStream out) throws IOException {
         writer(handler::save).write(out);
@@ -132,7 +124,7 @@ public final class ReplicatedState {
      * Captures the state, so that another thread can write it while entries are applied. The time grows with the stored
      * sessions, results and keys, but not with the application's state.
      *
-     * @return writes what {@link #save} would have written now; null if the handler cannot do this
+     * @return a writer of the captured state, or null if the handler does not support capturing
      */
     public @Nullable StateWriter freeze() {
         StateWriter frozen = handler.freeze();
@@ -167,7 +159,7 @@ public final class ReplicatedState {
     /**
      * Applies the next committed entry.
      *
-     * @param entry its index is one above {@link #applied()}
+     * @param entry the entry at index {@code applied() + 1}
      * @throws io.muster.raft.InvariantViolation if the index does not follow
      * @throws ApplyHaltedException if the entry cannot be applied on this replica; its cause says why
      */
@@ -202,8 +194,8 @@ public final class ReplicatedState {
     }
 
     /**
-     * The time that a recovery skips does not count against the window of a key, because work that was in flight is
-     * repeated with its keys. The entry of a recovery is the only one of its term.
+     * Applies a NOOP or CONFIG entry. The entry of a forced recovery, which is alone in its term, also postpones the
+     * expiry of idempotency keys by the downtime, because interrupted work is retried with the same keys.
      */
     private Applied applyInternal(Entry entry) {
         long recovery = ApplyContext.recoveryOf(entry.term());
@@ -287,7 +279,7 @@ public final class ReplicatedState {
         }
     }
 
-    /** The commands share the context, so that their random numbers and UUIDs differ. */
+    /** Applies the commands of a bulk write. They share one context, so that their random numbers and UUIDs differ. */
     private byte[] runAll(Envelope.Command bulk, EntryContext context) {
         List<byte @Nullable []> results = new ArrayList<>();
         for (byte[] command : bulk.commands()) {
@@ -302,16 +294,12 @@ public final class ReplicatedState {
         return BulkFormat.pack(results);
     }
 
-    /**
-     * Returns whether the log up to here holds a bulk write.
-     *
-     * @return true if every replica of this state can apply one
-     */
+    /** Returns whether a bulk write has been applied, which implies that every replica supports bulk writes. */
     public boolean hasAppliedBulk() {
         return appliedBulk;
     }
 
-    /** Log time never goes back, whatever the clock of a new leader says. */
+    /** Advances the log time to an entry's timestamp. It never decreases, even if a new leader's clock is behind. */
     private void advance(long millis) {
         logMillis = Math.max(logMillis, millis);
     }
@@ -326,29 +314,19 @@ public final class ReplicatedState {
     }
 
     /**
-     * A fingerprint of everything applied so far, equal on all replicas at equal {@link #applied()}. Its cost does not
-     * grow with history.
-     *
-     * @return 64 bits
+     * Returns a hash of all applied entries and their results, which is equal on all replicas at the same index. Its
+     * cost does not depend on the length of the log.
      */
     public long digest() {
         return Fingerprint.then(fingerprint, handler.digest());
     }
 
-    /**
-     * Index of the last applied entry.
-     *
-     * @return 0 before the first
-     */
+    /** Returns the index of the last applied entry, or 0 if there is none. */
     public long applied() {
         return applied;
     }
 
-    /**
-     * Log time of the last applied entry.
-     *
-     * @return never goes back; the epoch before the first command
-     */
+    /** Returns the highest leader timestamp of all applied entries, or the epoch if there is none. */
     public Instant logTime() {
         return Instant.ofEpochMilli(logMillis);
     }
@@ -374,37 +352,24 @@ public final class ReplicatedState {
     }
 
     /**
-     * Returns a hash of the result of the last entry.
-     *
-     * @return 0 unless the entry ran a command; a repeated result may stem from another release
+     * Returns a hash of the last entry's result, or 0 if the entry ran no command. Duplicates give 0 because another
+     * application version may have computed their stored result.
      */
     public long resultHash() {
         return ran ? resultHash : 0;
     }
 
-    /**
-     * Returns the name of the command that the last entry ran.
-     *
-     * @return empty if it ran none
-     */
+    /** Returns the name of the command that the last entry ran, or an empty string if it ran none. */
     public String lastCommand() {
         return ran ? handler.lastCommand() : "";
     }
 
-    /**
-     * Returns {@link #logTime()} without an allocation.
-     *
-     * @return milliseconds since the epoch
-     */
+    /** Returns {@link #logTime()} in milliseconds since the epoch, without allocating. */
     public long logMillis() {
         return logMillis;
     }
 
-    /**
-     * Returns the notices that the last entry published.
-     *
-     * @return empty unless the entry ran a command
-     */
+    /** Returns the objects that the last entry's command passed to {@link ApplyContext#publish}. */
     public List<Object> notices() {
         return notices;
     }

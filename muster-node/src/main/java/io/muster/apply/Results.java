@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Results<T> {
     private static final int PLACES_MIN = 8;
 
-    // The slots from first to first + size - 1 wrap around, and are sorted by number.
+    // The keys in ascending order. They occupy {@code size} slots from index {@code first}, wrapping around.
     private long[] numbers = new long[PLACES_MIN];
     private @Nullable T[] results = places(PLACES_MIN);
     private int first;
@@ -34,7 +34,7 @@ final class Results<T> {
         return size == 0 ? null : results[first];
     }
 
-    /** The lowest number of all; there must be one. */
+    /** Returns the lowest key. The buffer must not be empty. */
     long firstNumber() {
         if (size == 0) {
             throw new IllegalStateException("no result is kept");
@@ -48,11 +48,7 @@ final class Results<T> {
         return rank < size && numbers[place(rank)] == number ? results[place(rank)] : null;
     }
 
-    /**
-     * Adds a result, or replaces the one of that number.
-     *
-     * @return the one that it replaces
-     */
+    /** Stores a value under a number, and returns the previous value or null. */
     @Nullable
     T put(long number, T result) {
         int rank = rank(number);
@@ -74,7 +70,7 @@ final class Results<T> {
         return null;
     }
 
-    /** Removes and returns the value of any number, or returns null. */
+    /** Removes and returns the value stored under a number, or returns null if there is none. */
     @Nullable
     T remove(long number) {
         T dropped = find(number);
@@ -88,7 +84,7 @@ final class Results<T> {
         return dropped;
     }
 
-    /** Drops the result with the lowest number; there must be one. */
+    /** Removes and returns the value with the lowest number. The buffer must not be empty. */
     T removeFirst() {
         T dropped = results[first];
         if (size == 0 || dropped == null) {

@@ -21,17 +21,20 @@ import org.jspecify.annotations.Nullable;
  * compares it with a single number, the highest such index of all evicted sessions.
  */
 final class Sessions {
-    /** One session. */
+    /** A client session, with its stored results and its expiry time. */
     static final class Session {
         private final long id;
         private final long born;
         private final Results<Stored> results;
-        /** Sequences below it are acknowledged or forgotten; every key of {@code results} is at or above it. */
+        /** The lowest sequence number that may have a stored result. Lower ones were acknowledged or evicted. */
         private long floor = 1;
 
         private long timeout;
         private long expiresAt;
-        /** Its key in the expiry queue, at most {@code expiresAt}. It is updated when it reaches the head. */
+        /**
+         * The session's sort key in the expiry queue. It lags behind {@code expiresAt} until the session reaches the
+         * head.
+         */
         private long queuedAt;
 
         private long bytes;
@@ -75,15 +78,17 @@ final class Sessions {
     }
 
     private final ApplyLimits limits;
-    /** In the order in which they were opened, which is the same on all replicas. */
+    /** The open sessions by id, in the order in which they were opened, which is the same on all replicas. */
     private final Map<Long, Session> open = new LinkedHashMap<>();
 
     private final PriorityQueue<Session> byExpiry = new PriorityQueue<>(
             Comparator.<Session>comparingLong(s -> s.queuedAt).thenComparingLong(s -> s.id));
     private long bytes;
-    /** One above the highest {@code born} of all evicted sessions. A lower one cannot be opened. */
+    /**
+     * The lowest creation index ({@code born}) that a new session may have. It exceeds that of every evicted session.
+     */
     private long bornMin;
-    /** Consecutive commands mostly share their session. */
+    /** The session of the previous command, cached because consecutive commands usually share a session. */
     private @Nullable Session lastActive;
 
     Sessions(ApplyLimits limits) {
@@ -98,7 +103,10 @@ final class Sessions {
         return bytes;
     }
 
-    /** Opens or renews a session. Returns false if it may have been evicted, or if {@code born} is a future index. */
+    /**
+     * Opens or renews a session. Returns false if the session may have been evicted before, or if the commit index that
+     * its client claims to know is not below {@code index}.
+     */
     boolean open(Envelope.Open command, long index, long now) {
         long timeoutMillis = command.timeoutMillis();
         Session session = open.get(command.session());
@@ -134,7 +142,7 @@ final class Sessions {
     }
 
     private static void touch(Session session, long now) {
-        // Never earlier: the queue relies on it. A renewal with a shorter timeout counts from the next activity.
+        // The expiry queue relies on expiresAt never decreasing. A shorter timeout applies from the next activity.
         session.expiresAt = Math.max(session.expiresAt, later(now, session.timeout));
     }
 
@@ -142,7 +150,7 @@ final class Sessions {
         return now > Long.MAX_VALUE - millis ? Long.MAX_VALUE : now + millis;
     }
 
-    /** Drops results that have arrived at the caller. */
+    /** Discards the results below a sequence number, which the client has confirmed receiving. */
     void acknowledge(Session session, long below) {
         raiseFloor(session, below);
     }
@@ -173,7 +181,7 @@ final class Sessions {
         }
     }
 
-    /** Ends the sessions whose time is up. */
+    /** Removes the expired sessions. */
     void sweep(long now) {
         Session first = byExpiry.peek();
         while (first != null && first.queuedAt <= now) {
@@ -219,7 +227,7 @@ final class Sessions {
         bornMin = Math.max(bornMin, session.born + 1);
     }
 
-    /** Captures the table, so that any thread can write it while it changes. */
+    /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
     Consumer<Packer> freeze() {
         long born = bornMin;
         List<Session> copies = new ArrayList<>(open.size());
@@ -231,7 +239,7 @@ final class Sessions {
         };
     }
 
-    /** Fills an empty table. */
+    /** Restores this table, which must be empty, from a snapshot. */
     void read(Unpacker in) {
         bornMin = in.integer();
         long count = in.integer();

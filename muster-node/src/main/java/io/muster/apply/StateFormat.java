@@ -65,7 +65,7 @@ final class StateFormat {
             }
         }
 
-        /** The last section. */
+        /** Writes the last section, which holds the application's state, and flushes the stream. */
         void handler(StateWriter content) throws IOException {
             section("handler", head -> {});
             OutputStream chunks = new BufferedOutputStream(new ChunksOut(out), CHUNK);
@@ -103,7 +103,7 @@ final class StateFormat {
             }
         }
 
-        /** Reads the content of a section, and the empty section that may follow it. */
+        /** Reads a section, and returns whether the optional empty section named {@code marker} followed it. */
         boolean sectionThenMarker(String name, Consumer<Unpacker> content, String marker) throws IOException {
             section(name, content.andThen(rest -> next = rest.string()));
             boolean marked = marker.equals(next);
@@ -132,7 +132,7 @@ final class StateFormat {
             }
         }
 
-        /** The last section. */
+        /** Reads the last section, which holds the application's state, and checks that no bytes remain. */
         void handler(Loader loader) throws IOException {
             section("handler", content -> {
                 ChunksIn chunks = new ChunksIn(content);

@@ -12,7 +12,7 @@ final class TypeArguments {
 
     private TypeArguments() {}
 
-    /** The arguments for {@code wanted}; empty if one of them is not named anywhere. */
+    /** Returns the type arguments that {@code type} passes to {@code wanted}; empty if any is unresolved. */
     static Type[] of(Class<?> type, Class<?> wanted) {
         return search(type, wanted, new HashMap<>());
     }

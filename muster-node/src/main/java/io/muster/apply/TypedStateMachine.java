@@ -42,7 +42,7 @@ public final class TypedStateMachine implements CommandHandler {
 
     private final StateMachine<Object, @Nullable Object> machine;
     private final TypeCodec<Object> commands;
-    /** Null if the result type is {@link Void}. */
+    /** The codec of the results, or null if the result type is {@link Void}. */
     private final @Nullable TypeCodec<Object> results;
 
     private final FailureCodec failures;
@@ -63,12 +63,10 @@ public final class TypedStateMachine implements CommandHandler {
     }
 
     /**
-     * Builds the codecs of a state machine.
+     * Wraps a newly constructed state machine and builds its codecs.
      *
-     * @param machine the user's state machine, as its constructor made it
-     * @return a handler around it
-     * @throws IllegalArgumentException if its types cannot be found or encoded, with all reasons, or if it cannot read
-     *     what it saves
+     * @throws IllegalArgumentException if the command or result type is unknown or cannot be encoded, or if the state
+     *     machine cannot load its own snapshot
      */
     public static TypedStateMachine of(StateMachine<?, ?> machine) {
         Class<?> type = machine.getClass();
@@ -97,7 +95,7 @@ public final class TypedStateMachine implements CommandHandler {
                 codecs.failures(thrown(type), name + ".apply"));
     }
 
-    /** The codecs hold the types from here on. */
+    /** Casts away the type arguments. This is safe because the codecs enforce the command and result types. */
     @SuppressWarnings("unchecked")
     private static StateMachine<Object, @Nullable Object> untyped(StateMachine<?, ?> machine) {
         return (StateMachine<Object, @Nullable Object>) machine;
@@ -122,10 +120,8 @@ public final class TypedStateMachine implements CommandHandler {
     }
 
     /**
-     * Encodes a command at the caller.
+     * Encodes a command on the caller's thread.
      *
-     * @param command a value of the state machine's command type
-     * @return its bytes
      * @throws CommandRejectedException if it cannot be encoded
      */
     public byte[] encode(Object command) {
@@ -138,13 +134,10 @@ public final class TypedStateMachine implements CommandHandler {
     }
 
     /**
-     * Decodes a result at the caller.
+     * Decodes a result of {@link #apply} from any node. If the command failed, rethrows its exception, even a checked
+     * one.
      *
-     * @param <R> the state machine's result type
-     * @param result what {@link #apply} returned, here or on another node
-     * @return the value
-     * @throws ApplicationFailedException if user code failed with an exception that cannot be rebuilt; one that can is
-     *     thrown itself, also a checked one
+     * @throws ApplicationFailedException if the command failed with an exception that cannot be rebuilt
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
     public <R extends @Nullable Object> R result(CommandResult result) {
@@ -164,7 +157,7 @@ public final class TypedStateMachine implements CommandHandler {
         };
     }
 
-    /** Throws a checked exception unchanged, because the caller of a typed write declares what it expects. */
+    /** Throws an exception without wrapping it, even if it is checked, so that callers can catch its original type. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <E extends Throwable> E same(Throwable exception) throws E {
         throw (E) exception;
@@ -209,23 +202,12 @@ public final class TypedStateMachine implements CommandHandler {
         }
     }
 
-    /**
-     * Encodes the commands of a bulk write at the caller.
-     *
-     * @param all values of the state machine's command type
-     * @return their bytes
-     */
+    /** Encodes the commands of a bulk write on the caller's thread. */
     public List<byte[]> encodeAll(List<?> all) {
         return all.stream().map(this::encode).toList();
     }
 
-    /**
-     * Decodes the results of a bulk write at the caller.
-     *
-     * @param <R> the state machine's result type
-     * @param encoded what {@link #apply} returned for each command
-     * @return the values and failures
-     */
+    /** Decodes the value or exception of each command in a bulk write. */
     public <R extends @Nullable Object> BulkResult<R> results(BulkResult<byte[]> encoded) {
         List<Callable<R>> outcomes = new ArrayList<>();
         for (int i = 0; i < encoded.size(); i++) {
@@ -255,11 +237,7 @@ public final class TypedStateMachine implements CommandHandler {
         return bytes;
     }
 
-    /**
-     * The user's state machine.
-     *
-     * @return what {@link #of} was given
-     */
+    /** Returns the wrapped state machine. */
     public StateMachine<?, ?> machine() {
         return machine;
     }
@@ -309,7 +287,8 @@ public final class TypedStateMachine implements CommandHandler {
 
     @Override
     public long release() {
-        // An earlier Muster has no digest of fields that it cannot encode, so its nodes must not compare with this one.
+        // Older Muster versions cannot digest these field types. A different fingerprint keeps their nodes from
+        // comparing digests with this one.
         boolean laterTypes = state instanceof MachineState.ByFields
                 && !new Codecs()
                         .original()

@@ -42,7 +42,10 @@ final class AuthenticatorChain {
                 .toList();
     }
 
-    /** Returns the first refusal or failure, or else the earliest expiry with all claims. */
+    /**
+     * Passes a peer's credentials to each authenticator in turn. The result is the first refusal or failure, or else an
+     * acceptance with the earliest expiry and the merged claims.
+     */
     CompletableFuture<Verdict> authenticate(Tickets tickets) {
         CompletableFuture<Verdict> result = CompletableFuture.completedFuture(new Accepted(Instant.MAX));
         for (Guarded each : chain) {
@@ -65,7 +68,7 @@ final class AuthenticatorChain {
         return new Accepted(before.expiry().isBefore(accepted.expiry()) ? before.expiry() : accepted.expiry(), claims);
     }
 
-    /** Collects this node's tickets. An authenticator that fails keeps those that it supplied last. */
+    /** Collects this node's tickets (credentials). If an authenticator fails, its previous tickets are used. */
     CompletableFuture<Tickets> tickets(String nodeId) {
         CompletableFuture<?>[] calls = chain.stream()
                 .map(each -> call(each, "", () -> supply(each.code(), nodeId))
@@ -117,7 +120,7 @@ final class AuthenticatorChain {
         failures.increment();
     }
 
-    /** Returns a recent failure, or null. */
+    /** Returns the warning about an authenticator that failed in the last 30 seconds, or null. */
     @Nullable
     String warning() {
         Warning last = warning;

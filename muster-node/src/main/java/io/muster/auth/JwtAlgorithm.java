@@ -102,7 +102,7 @@ enum JwtAlgorithm {
                 : "SHA" + hashBits + (key instanceof RSAPublicKey ? "withRSA" : "withECDSAinP1363Format");
     }
 
-    /** Skips the JDK's provider, which parses keys of this curve but cannot compute with them. */
+    /** Returns a verifier for secp256k1 from a third-party provider. The JDK's provider can only parse such keys. */
     static Signature secp256k1() throws GeneralSecurityException {
         for (Provider provider : Security.getProviders()) {
             for (String name : List.of("SHA256withECDSAinP1363Format", "SHA256withPLAIN-ECDSA")) {

@@ -97,7 +97,7 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
         throw failure;
     }
 
-    /** Skips keys for other purposes, which the set of an identity provider often has. */
+    /** Parses a JWK or JWK set. Skips keys that are not for signatures, which identity providers often include. */
     private static List<JwtKey> jwks(String text) throws GeneralSecurityException {
         Object tree = JsonText.parse(text, TreeMap::new);
         List<?> members = tree instanceof Map<?, ?> set && set.get("keys") instanceof List<?> list
@@ -150,7 +150,10 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
         return Base64.getMimeDecoder().decode(text.replace('-', '+').replace('_', '/'));
     }
 
-    /** Anyone could sign with public text that was taken for a secret, such as a URL or a key in another format. */
+    /**
+     * Parses one HMAC secret per line. Rejects lines that look like public text, such as a URL or a public key, because
+     * anyone could sign tokens with them.
+     */
     private static List<JwtKey> secrets(String text) throws GeneralSecurityException {
         List<JwtKey> keys = new ArrayList<>();
         for (String line :

@@ -69,7 +69,7 @@ public record JwtRules(
         return tooOld.isBefore(expiry) ? tooOld : expiry;
     }
 
-    /** Requires a claim to have one of the accepted values, unless there are none. */
+    /** Checks that a claim has one of the accepted values. An empty list accepts anything. */
     static void require(Map<String, List<String>> claims, String name, List<String> accepted) throws JwtException {
         List<String> values = claims.getOrDefault(name, List.of());
         if (!accepted.isEmpty() && Collections.disjoint(values, accepted)) {

@@ -43,7 +43,7 @@ public final class JwtVerifier {
         }
     }
 
-    /** The keys, and the claims of tokens that they have signed: the same tokens are checked again and again. */
+    /** The verification keys, with a cache of the claims of tokens whose signature has already been verified. */
     private record KeySet(List<JwtKey> keys, Map<String, Map<String, List<String>>> signed) {}
 
     private final String key;

@@ -65,7 +65,7 @@ public final class PeerAuthentication {
         this.loadedAt = now;
     }
 
-    /** Returns whether a node uses tickets. */
+    /** Returns whether the node authenticates its peers with tickets, such as JWTs. */
     public static boolean isEnabled(MusterConfig config, List<PeerAuthenticator> custom) {
         return mode(config).equals("auto")
                 ? !custom.isEmpty() || JwtAuthenticator.isConfigured(config)
@@ -76,7 +76,10 @@ public final class PeerAuthentication {
         return config.get(SecurityKeys.TICKETS);
     }
 
-    /** Waits at most two seconds for this node's own claims, which an application may use right after the start. */
+    /**
+     * Waits at most two seconds until this node's own tickets are verified, so that the application can read their
+     * claims right after startup.
+     */
     public void awaitOwnClaims(LongSupplier nanoClock) {
         awaitBriefly(loading);
         poll(nanoClock.getAsLong());
@@ -102,12 +105,15 @@ public final class PeerAuthentication {
         return own;
     }
 
-    /** Starts to check the first tickets on a connection. */
+    /** Starts verifying the tickets that a peer has presented on a new connection. */
     public TicketHolder check(Tickets tickets, long now) {
         return new TicketHolder(checks, tickets, now);
     }
 
-    /** Renews and checks this node's tickets without waiting. Call it after polling the holders of the peers. */
+    /**
+     * Renews and verifies this node's own tickets without blocking. Call it after {@link TicketHolder#poll} on every
+     * connection, because it also discards checks that were not polled.
+     */
     public void poll(long now) {
         if (loading.state() == Future.State.SUCCESS && !loading.resultNow().equals(own)) {
             own = loading.resultNow();
@@ -147,7 +153,7 @@ public final class PeerAuthentication {
         return checks.accepted(id).map(Accepted::claims).orElse(Map.of());
     }
 
-    /** Returns what an operator should know about the tickets. */
+    /** Returns the current authentication warnings for the operator. */
     public Stream<String> warnings() {
         String optional = "MUSTER-0731 muster.auth.tickets is optional, so nodes without a valid ticket can still"
                 + " connect. Remove the key once all nodes have tickets";

@@ -42,7 +42,7 @@ final class ReloadedFile<T> {
         this.content = read(null);
     }
 
-    /** Returns the content, after reading the file if that is due. */
+    /** Returns the parsed content, after reloading the file if it was last read 200 ms ago or earlier. */
     T get() {
         if (System.nanoTime() - readAt >= PAUSE_NANOS) {
             reload();
@@ -54,8 +54,8 @@ final class ReloadedFile<T> {
         CompletableFuture<Boolean> own = new CompletableFuture<>();
         CompletableFuture<Boolean> other = reading.compareAndExchange(null, own);
         if (other != null) {
-            // After an idle time, the content may have a key that was removed long ago.
-            // The timeout completes the shared future, so a read that hangs delays no later caller.
+            // Wait for the running reload, since the cached content may hold a key that was removed long ago. The
+            // timeout completes the shared future, so a hung read delays no later caller.
             other.completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
             return;
         }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The checks of the tickets in use. The transport thread changes them, and any thread may call {@link #accepted}. */
 final class TicketChecks {
     private static final int SHARED_MAX = 512;
-    /** Claims outlast a connection by this time, so that they do not vanish while a peer reconnects. */
+    /** How long a peer's claims are kept after it disconnects, so that they do not vanish during a reconnect. */
     private static final long CLAIMS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final AuthenticatorChain chain;
@@ -36,12 +36,15 @@ final class TicketChecks {
         return check;
     }
 
-    /** A verdict that no connection has kept current may predate a revocation. */
+    /** Returns whether a check has not been polled recently, in which case its verdict may miss a revocation. */
     private static boolean isStale(TicketCheck check, long now) {
         return now - check.polledAt() > TicketCheck.INTERVAL_NANOS;
     }
 
-    /** Makes a check the source of its node's claims, if it is a renewal or the previous source is of no use. */
+    /**
+     * Makes {@link #accepted} report this check's verdict for its node. An existing check is replaced only by a
+     * renewal, or if it is invalid or stale.
+     */
     void publish(TicketCheck check, boolean renewal) {
         byNode.merge(
                 check.tickets().nodeId(),

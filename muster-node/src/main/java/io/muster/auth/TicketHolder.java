@@ -23,12 +23,12 @@ public final class TicketHolder {
         this.latest = current;
     }
 
-    /** Returns the id that the tickets were shown for. */
+    /** Returns the id of the node that presented the tickets. */
     public String nodeId() {
         return current.tickets().nodeId();
     }
 
-    /** Takes new tickets of the same node. */
+    /** Starts verifying renewed tickets of the same node. Valid tickets stay in force until these are accepted. */
     public void renew(Tickets tickets, long now) {
         adopt();
         latest = checks.of(tickets, now);

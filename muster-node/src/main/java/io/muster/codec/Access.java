@@ -32,7 +32,7 @@ final class Access {
         void set(Object target, @Nullable Object value);
     }
 
-    /** Builds an object. */
+    /** Creates an object from constructor arguments. */
     interface Maker {
         Object make(@Nullable Object... arguments);
     }

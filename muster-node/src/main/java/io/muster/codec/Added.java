@@ -14,6 +14,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Added {
-    /** {@return the command level that introduced it} */
+    /** {@return the version of the service's command set that introduced the annotated element} */
     int level();
 }

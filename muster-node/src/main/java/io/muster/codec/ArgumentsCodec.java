@@ -46,10 +46,10 @@ public final class ArgumentsCodec {
     }
 
     /**
-     * Like {@link #encode}, but accepts a sorted collection that loses its order, to repeat a recorded call.
+     * Like {@link #encode}, but accepts a sorted collection whose comparator would be lost. Used to replay a recorded
+     * call.
      *
-     * @param arguments one per parameter
-     * @throws NotEncodableException if one breaks a rule that its type cannot express
+     * @throws NotEncodableException if an argument cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable Object[] arguments) {
         return encode(arguments, SortOrders.Policy.IGNORE);
@@ -68,10 +68,9 @@ public final class ArgumentsCodec {
     }
 
     /**
-     * Decodes the arguments of a call.
+     * Decodes arguments that {@link #encode} produced.
      *
-     * @param bytes what {@link #encode} returned
-     * @throws MalformedValueException if they are not arguments of this method
+     * @throws MalformedValueException if the bytes are not arguments of this method
      */
     public @Nullable Object[] decode(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);
@@ -101,7 +100,6 @@ public final class ArgumentsCodec {
     /**
      * Returns encoded arguments as a JSON object by parameter name; see {@link TypeCodec#toJson}.
      *
-     * @param encoded what {@link #encode} returned
      * @param sensitive members and parameters to mask besides the annotated ones
      * @throws MalformedValueException if the bytes are not arguments of this method
      */
@@ -115,11 +113,7 @@ public final class ArgumentsCodec {
         return sensitiveFields;
     }
 
-    /**
-     * Returns the texts of the sensitive values; see {@link TypeCodec#secrets}.
-     *
-     * @param encoded what {@link #encode} returned
-     */
+    /** Returns the sensitive values in encoded arguments as strings, for redacting messages. */
     public List<String> secrets(byte[] encoded) {
         return sensitiveFields.isEmpty() ? List.of() : JsonView.secretsOf(view -> tree(encoded, view, Masks.NONE));
     }

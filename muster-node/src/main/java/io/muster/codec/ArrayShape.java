@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes arrays other than {@code byte[]}. */
 record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object> {
-    /** The largest initial length. The array then grows with its elements, because the count may be false. */
+    /** The maximum length that is allocated before reading elements, because the stored count is untrusted. */
     static final int TRUSTED = 1024;
 
     @Override

@@ -58,7 +58,7 @@ final class ClassShapes {
         return shape;
     }
 
-    /** Returns the shape of a member that is passed to a constructor. */
+    /** Returns the shape (encoder and decoder) of a member that is restored through a constructor argument. */
     private Shape<Object> argument(AnnotatedElement member, Type type, Resolved owner, String path) {
         Shape<Object> json = builder.jsonShape(member, type, owner, path);
         return json != null ? json : builder.shape(type, owner, path);
@@ -71,7 +71,9 @@ final class ClassShapes {
                         .allMatch(constructor -> constructor.getParameterCount() > 0);
     }
 
-    /** Builds a class like a record, through the constructor that takes all its fields. */
+    /**
+     * Completes the shape of a class that is decoded like a record, through a constructor that takes all its fields.
+     */
     private Shape<Object> construct(Resolved type, Place place, RecordShape shape) {
         Class<?> raw = type.raw();
         List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, f -> true, builder));
@@ -159,7 +161,7 @@ final class ClassShapes {
         return shape;
     }
 
-    /** Reports hidden fields, which are adjacent in the sorted members. */
+    /** Reports fields that have the same name as a superclass field. The members must be sorted by name. */
     private void checkDistinct(Class<?> raw, List<Members.Member> members, Place place) {
         for (int i = 1; i < members.size(); i++) {
             if (members.get(i).name().equals(members.get(i - 1).name())) {

@@ -15,19 +15,19 @@ public record CodecProblem(Kind kind, String path, String reason, String advice)
 
     /** The rule that is broken. */
     public enum Kind {
-        /** A class that has no encoding: resources, threads, JDK types outside the table. */
+        /** The class cannot be encoded, such as a resource, a thread or an unsupported JDK type. */
         NOT_ENCODABLE,
         /** Two members, constants or variants that have the same stored name. */
         DUPLICATE_SIMPLE_NAME,
         /**
-         * A type that is not closed: raw, {@code Object}, a wildcard without bound, an interface that is not sealed.
+         * The concrete class is unknown: a raw type, {@code Object}, an unbounded wildcard or an unsealed interface.
          */
         OPEN_TYPE,
         /** A class without a constructor that the decoder can use. */
         NO_CONSTRUCTOR
     }
 
-    /** Returns an exception for the first problem, whose message goes on with the others, one to a line. */
+    /** Returns an exception for the first problem, with the other problems appended to its message, one per line. */
     static NotEncodableException exception(List<CodecProblem> problems) {
         CodecProblem first = problems.getFirst();
         String others = problems.stream().skip(1).map(problem -> "\n" + problem).collect(Collectors.joining());

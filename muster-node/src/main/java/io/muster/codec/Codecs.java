@@ -52,8 +52,6 @@ public final class Codecs {
 
     /**
      * Makes all codecs that this JVM builds from now on store the classes of {@code muster.codec.json-types} as JSON.
-     *
-     * @param config the configuration of a node
      */
     public static void configure(MusterConfig config) {
         String names = config.get(StorageKeys.CODEC_JSON_TYPES).orElse(null);
@@ -105,7 +103,7 @@ public final class Codecs {
         return new ShapeBuilder(known, foreign, json);
     }
 
-    /** Collects the builder's problems. If it has none, caches its shapes. */
+    /** Adds the builder's problems to the list. If it found none, caches the shapes that it built for reuse. */
     void keep(ShapeBuilder builder, List<CodecProblem> problems) {
         if (builder.problems().isEmpty()) {
             known.putAll(builder.fresh());
@@ -124,11 +122,8 @@ public final class Codecs {
     }
 
     /**
-     * Like {@link #arguments(Type[], String[], String)}, but also sees {@link io.muster.Sensitive} on parameters.
+     * Like {@link #arguments(Type[], String[], String)}, but also honors {@link io.muster.Sensitive} on parameters.
      *
-     * @param method the method
-     * @param types the generic types of its parameters
-     * @param names their names
      * @param where the stored name of the method, which the descriptions of sensitive parameters refer to
      */
     public ArgumentsCodec arguments(Method method, Type[] types, String[] names, String where) {
@@ -153,7 +148,8 @@ public final class Codecs {
     }
 
     /**
-     * The codec of what a method may throw. Never fails: what cannot be rebuilt is in {@link FailureCodec#problems}.
+     * Returns the codec of a method's exceptions. Types that cannot be rebuilt are reported by {@link
+     * FailureCodec#problems}.
      *
      * <p>An exception is the replicated result of a write, and one with an unsupported field is stored as text. So that
      * all releases store the same bytes, exceptions do not get the JSON types, matching constructors, {@code URI},

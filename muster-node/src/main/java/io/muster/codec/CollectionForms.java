@@ -35,7 +35,7 @@ final class CollectionForms {
     private static final byte[] ONE_PAIR = {(byte) 0x81};
     private static final byte[] TWO_ELEMENTS = {(byte) 0x92};
 
-    /** True for subclasses that change the behavior of a JDK collection, such as a bounded map. */
+    /** Whether a class overrides the behavior of a JDK collection, as a size-bounded map does. */
     private static final ClassValue<Boolean> BEHAVES = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -87,7 +87,7 @@ final class CollectionForms {
 
     private CollectionForms() {}
 
-    /** Writes the form of a collection if the decoder would otherwise create another class or order. */
+    /** Writes the name of a collection's class and sort order if the decoder would otherwise create different ones. */
     static void begin(
             Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
@@ -98,7 +98,7 @@ final class CollectionForms {
         }
     }
 
-    /** Writes the form of a map if the decoder would otherwise create another class or order. */
+    /** Writes the name of a map's class and sort order if the decoder would otherwise create different ones. */
     static void begin(
             Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
@@ -108,7 +108,10 @@ final class CollectionForms {
         }
     }
 
-    /** Applies the packer's policy to a value that is not part of a snapshot. */
+    /**
+     * Applies the packer's {@link SortOrders.Policy} to a collection outside a snapshot. Returns the name of its class
+     * and sort order if that must be written, and otherwise null.
+     */
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         if (out.sortOrders() == SortOrders.Policy.IGNORE
@@ -165,7 +168,10 @@ final class CollectionForms {
         return known ? name + order.suffix : null;
     }
 
-    /** Reads a form and returns its empty collection, or null if no form is stored or it does not fit the type. */
+    /**
+     * Reads a stored class name and returns an empty collection of that class. Returns null if no name is stored or the
+     * class does not match the declared type.
+     */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Collection<Object> collection(Unpacker in, Class<?> declared, Shape<Object> elements) {
         if (!in.exact() || !in.skips(ONE_PAIR)) {
@@ -181,7 +187,10 @@ final class CollectionForms {
         return declared.isInstance(made) ? made : null;
     }
 
-    /** Reads a form and returns its empty map, or null if no form is stored or it does not fit the type. */
+    /**
+     * Reads a stored class name and returns an empty map of that class. Returns null if no name is stored or the class
+     * does not match the declared type.
+     */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Map<Object, Object> map(Unpacker in, Class<?> declared, Shape<Object> keys) {
         if (!in.exact() || !in.skips(TWO_ELEMENTS)) {

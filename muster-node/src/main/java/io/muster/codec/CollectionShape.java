@@ -89,7 +89,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         return fill(in, kind.make().apply(Containers.comparator(made)));
     }
 
-    /** An unmodifiable collection in a final field is a constant, so there is nothing to restore. */
+    /** Does nothing and returns true, because an unmodifiable collection in a final field needs no restoring. */
     @Override
     public boolean move(Collection<Object> value, Collection<Object> kept) {
         return true;

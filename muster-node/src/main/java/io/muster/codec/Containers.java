@@ -51,8 +51,8 @@ final class Containers {
     static final Map<Class<?>, Kind<Map<Object, Object>>> MAPS = new HashMap<>();
 
     /**
-     * False for the JDK's unmodifiable collections, such as {@code List.of()}. Many objects may share one, and some of
-     * them accept {@code clear} without an exception.
+     * Whether a collection class is modifiable. It is false for {@code List.of()} and the like, which may be shared and
+     * some of which accept {@code clear} without an exception.
      */
     private static final ClassValue<Boolean> CHANGES = new ClassValue<>() {
         @Override
@@ -75,8 +75,8 @@ final class Containers {
             LargeMap.class.getName());
 
     /**
-     * True for collections that are backed by a hash table. False for a wrapper such as {@code unmodifiableSet}, whose
-     * hidden delegate may have a meaningful order.
+     * Whether a collection class is backed by a hash table. It is false for a wrapper such as {@code unmodifiableSet},
+     * whose delegate may have a meaningful order.
      */
     private static final ClassValue<Boolean> NO_ORDER = new ClassValue<>() {
         @Override
@@ -96,7 +96,7 @@ final class Containers {
 
     /** A special property of a container type. */
     enum Trait {
-        /** The declared type promises an order that the digest must see. */
+        /** The declared type defines an element order, so the digest depends on that order. */
         ORDERED,
         /** Elements or keys are compared with each other, and never null. */
         SORTED,
@@ -202,7 +202,7 @@ final class Containers {
         return kind != null && kind.sorted();
     }
 
-    /** The comparator that {@code model} sorts by, or null for the natural order. */
+    /** Returns the comparator of a sorted container, or null if it uses the natural order or is not sorted. */
     @SuppressWarnings("unchecked")
     static @Nullable Comparator<Object> comparator(@Nullable Object model) {
         Comparator<?> found =

@@ -2,7 +2,7 @@ package io.muster.codec;
 
 /** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
 public abstract class DigestedBytes {
-    /** Shorter values are hashed faster than a shared field is written. */
+    /** The minimum length for caching the digest. Hashing a shorter value is cheaper than a volatile write. */
     private static final int REMEMBERED_FROM = 64;
 
     private volatile long digest;

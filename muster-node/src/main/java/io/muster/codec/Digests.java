@@ -17,7 +17,7 @@ final class Digests {
 
     private Digests() {}
 
-    /** Spreads each bit over all others. */
+    /** Applies the SplitMix64 mixing function, in which each input bit affects all output bits. */
     static long mix(long value) {
         long z = value + GOLDEN;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * visits only what it shows, so a value may be huge or cyclic. Used by one thread, for one result.
  */
 public final class Excerpt {
-    /** The elements that are shown of each collection in a command. */
+    /** The maximum number of elements that are shown of each collection in a command. */
     public static final int COMMAND_ELEMENTS = 100;
 
     private static final int CHARACTERS_MAX = 256 << 10;
@@ -40,7 +40,7 @@ public final class Excerpt {
         return JsonText.write(tree);
     }
 
-    /** Returns the text in place of omitted elements. */
+    /** Returns the placeholder text for omitted elements. */
     public static String more(int count) {
         return "(" + count + " more)";
     }
@@ -64,7 +64,10 @@ public final class Excerpt {
         return shown;
     }
 
-    /** The shape is null for a value that is already a masked tree. */
+    /**
+     * Converts a value to a truncated JSON tree. Pass a null shape if the value is already a tree with its secrets
+     * masked.
+     */
     @Nullable
     Object tree(@Nullable Shape<?> shape, @Nullable Object value) {
         budget -= VALUE_COST;

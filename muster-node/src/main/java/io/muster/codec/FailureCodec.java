@@ -43,10 +43,13 @@ public final class FailureCodec {
             RejectedExecutionException.class,
             DateTimeException.class);
 
-    /** Built once, because all methods share these types. */
+    /** The common JDK exception types by class name, shared by all instances. */
     private static final Map<String, FailureType> COMMON_TYPES = common();
 
-    /** The key of the status among the fields. No field has this name, so earlier releases skip it. */
+    /**
+     * The key under which the HTTP status is stored among an exception's fields. No Java field can have this name, so
+     * earlier releases skip it.
+     */
     private static final String STATUS = "#status";
 
     private final Map<String, FailureType> registry;
@@ -95,12 +98,7 @@ public final class FailureCodec {
         return encode(thrown, 0);
     }
 
-    /**
-     * Encodes an exception together with its HTTP status.
-     *
-     * @param thrown the exception
-     * @param status the status, or 0 for none
-     */
+    /** Encodes an exception together with its HTTP status, which is 0 if there is none. */
     public byte[] encode(Throwable thrown, int status) {
         Packer out = new Packer(256);
         out.tuple(3);
@@ -129,12 +127,7 @@ public final class FailureCodec {
         return out.toByteArray();
     }
 
-    /**
-     * Encodes an exception of which only the class and the message are known.
-     *
-     * @param className the binary name of its class
-     * @param message its message
-     */
+    /** Encodes an exception of which only the binary class name and the message are known. */
     public static byte[] withoutFields(String className, String message) {
         Packer out = new Packer();
         out.tuple(3);
@@ -144,20 +137,13 @@ public final class FailureCodec {
         return out.toByteArray();
     }
 
-    /**
-     * The part of an encoded exception that needs no registered class.
-     *
-     * @param className binary name of its class
-     * @param message its message
-     * @param status its stored HTTP status, or 0
-     */
+    /** The class name, message and HTTP status (0 if none) of an encoded exception. */
     public record Summary(String className, @Nullable String message, int status) {}
 
     /**
-     * Reads the summary of an exception.
+     * Decodes the class name, message and HTTP status of an exception without loading its class.
      *
-     * @param bytes what {@link #encode} returned
-     * @throws MalformedValueException if they are not an exception
+     * @throws MalformedValueException if the bytes are not an encoded exception
      */
     public static Summary summary(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);
@@ -169,10 +155,9 @@ public final class FailureCodec {
     }
 
     /**
-     * Rebuilds an exception as far as the registry allows.
+     * Decodes an exception. Returns an {@link UnknownFailure} if its class is not registered here or cannot be rebuilt.
      *
-     * @param bytes what {@link #encode} returned, possibly on a node with another registry
-     * @throws MalformedValueException if they are not an exception
+     * @throws MalformedValueException if the bytes are not an encoded exception
      */
     public Failure decode(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * class loaders by identity.
  */
 final class FailureText {
-    /** Longer messages are truncated, because the session table keeps them until the client acknowledges them. */
+    /**
+     * The size at which messages are truncated. Replicas keep each message in memory until the client acknowledges it.
+     */
     static final int MESSAGE_BYTES_MAX = 8 << 10;
 
     private FailureText() {}
@@ -40,7 +42,9 @@ final class FailureText {
         return type == ArrayStoreException.class || type == ArrayIndexOutOfBoundsException.class;
     }
 
-    /** At most {@link #MESSAGE_BYTES_MAX} bytes of UTF-8, with a question mark for each lone surrogate. */
+    /**
+     * Truncates a text to {@link #MESSAGE_BYTES_MAX} bytes of UTF-8, and replaces lone surrogates with question marks.
+     */
     private static String wellFormed(String text) {
         StringBuilder kept = new StringBuilder(Math.min(text.length(), MESSAGE_BYTES_MAX));
         int bytes = 0;

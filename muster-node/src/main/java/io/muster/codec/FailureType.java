@@ -150,7 +150,7 @@ final class FailureType {
         return !rebuilders.isEmpty();
     }
 
-    /** The fields, packed; null if there are none or a value in them cannot be encoded. */
+    /** Returns the encoded fields of an exception, or null if it has none or one of them cannot be encoded. */
     byte @Nullable [] encodeFields(Throwable thrown) {
         if (fields.count() == 0) {
             return null;

@@ -15,26 +15,27 @@ import org.jspecify.annotations.Nullable;
  * therefore visits each element once, and none of a {@link io.muster.LargeMap}.
  */
 public final class Frozen implements StateWriter {
-    /** Below this size, encoding a collection is as fast as copying its references. */
+    /**
+     * The minimum size of a collection whose encoding is deferred. A smaller one is encoded as fast as it is copied.
+     */
     static final int ELEMENTS_MIN = 1 << 10;
     /**
-     * The most bytes that are encoded immediately and buffered. A larger state is written directly to disk, and the
-     * abandoned attempt costs little in comparison.
+     * The maximum number of bytes that a capture encodes into memory. Beyond it, the capture is abandoned and the state
+     * is written directly to disk.
      */
     static final int BYTES_MAX = 8 << 20;
 
     private final List<Consumer<Packer>> pieces = new ArrayList<>();
     private long bytes;
-    /** The location that is being encoded, for the errors of deferred parts. */
+    /** The path of the value being encoded, kept for the error message in case its deferred encoding fails. */
     private String place = "";
 
     private Frozen() {}
 
     /**
-     * Captures a state.
+     * Captures the state that the given function writes. Returns null if more than 8 MiB would have to be encoded
+     * immediately.
      *
-     * @param state writes the state
-     * @return null if more than 8 MiB would have to be encoded immediately
      * @throws NotEncodableException if a value cannot be encoded
      */
     public static @Nullable Frozen of(Consumer<Packer> state) {
@@ -77,9 +78,9 @@ public final class Frozen implements StateWriter {
     }
 
     /**
-     * Writes the state; once, on any thread.
+     * Writes the captured state. It may be called once, from any thread.
      *
-     * @throws NotEncodableException if a value breaks a rule that its type cannot express
+     * @throws NotEncodableException if a value cannot be encoded
      */
     @Override
     public void write(OutputStream to) {

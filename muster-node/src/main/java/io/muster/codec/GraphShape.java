@@ -5,9 +5,9 @@ import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
 import java.util.ServiceLoader;
 
-/** Encodes an {@link io.muster.ObjectGraph} field as an array of byte strings, which the serializer gets joined. */
+/** Encodes an {@link io.muster.ObjectGraph} field as the output of its serializer, split into an array of chunks. */
 record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
-    /** One value is limited to {@link Packer#BYTES_MAX}, and a graph may be larger. */
+    /** The size of a chunk. A serialized graph is split because one value is limited to {@link Packer#BYTES_MAX}. */
     private static final int CHUNK = 1 << 20;
 
     /** Returns the shape of a field. If it reports a problem to the builder, the shape must not be used. */

@@ -71,7 +71,10 @@ final class JsonInput {
         };
     }
 
-    /** Gives fractions the class that JSON libraries put into a map, unless that would change the number. */
+    /**
+     * Replaces each {@code BigDecimal} in a tree with a {@code Double}, as JSON libraries do, unless that loses
+     * precision.
+     */
     private static @Nullable Object withDoubles(@Nullable Object tree) {
         if (tree instanceof Map<?, ?> map) {
             Map<Object, @Nullable Object> members = new LinkedHashMap<>();
@@ -100,7 +103,10 @@ final class JsonInput {
         }
     }
 
-    /** A class keeps the defaults of its constructor, which has {@code made} it. A record has none. */
+    /**
+     * Converts a JSON object to member values. A missing member takes its value from {@code made}, a newly constructed
+     * instance, which is null for a record.
+     */
     private static @Nullable Object[] members(Members members, Object tree, @Nullable Object made, String path) {
         if (!(tree instanceof Map<?, ?> given)) {
             throw expected(path, "an object with the members " + members.currentNames(), tree);
@@ -143,7 +149,7 @@ final class JsonInput {
         return value(Objects.requireNonNull(sum.variants().get(type)), bare ? body.get(JsonView.VALUE) : body, path);
     }
 
-    /** Accepts any case unless that is ambiguous. */
+    /** Returns the choice that a JSON string names. Case is ignored unless that makes the name ambiguous. */
     private static <T> T choose(Collection<T> choices, Function<T, String> name, @Nullable Object tree, String path) {
         List<T> similar = new ArrayList<>();
         for (T choice : choices) {

@@ -23,7 +23,7 @@ final class JsonLibraries {
     private static final String JACKSON_3 = "tools.jackson.databind";
     private static final String JSONB = "jakarta.json.bind";
 
-    /** The bindings by the class through which their library was found, since a mapper is costly to create. */
+    /** The cached bindings, keyed by the entry class of their library, because a mapper is expensive to create. */
     private final Map<Class<?>, JsonBinding> made = new HashMap<>();
 
     /** A conversion that may throw whatever a library throws. */
@@ -122,7 +122,10 @@ final class JsonLibraries {
                 (value, type) -> call(write, jsonb, value, type), (json, type) -> call(read, jsonb, json, type));
     }
 
-    /** Unknown members are ignored, so that a class can lose one. Times keep their offset and zone. */
+    /**
+     * Creates a Jackson binding that ignores unknown properties, so that fields can be removed, and that preserves time
+     * offsets and zones.
+     */
     private static JsonBinding jackson(Class<?> mappers) throws Exception {
         Object builder = call(sibling(mappers, "json.JsonMapper").getMethod("builder"), null);
         call(builder.getClass().getMethod("findAndAddModules"), builder);
@@ -155,7 +158,7 @@ final class JsonLibraries {
         throw new NoSuchMethodException("configure(" + features.getName() + ", boolean)");
     }
 
-    /** Fractions are read as doubles, as Jackson does by default, unless that would change a number. */
+    /** Returns the binding for Jackson's {@code JsonNode}. It reads decimals as doubles unless that loses precision. */
     private JsonBinding nodes(Class<?> node) throws Exception {
         JsonBinding known = made.get(node);
         if (known != null) {

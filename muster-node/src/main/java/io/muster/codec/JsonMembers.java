@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the fields of a class say about the members of its JSON: which are sensitive, and which hold a set without an
- * order. The JSON library decides the structure, so members are recognized by name, at any depth.
+ * Derives from the fields of a class which of its JSON members are sensitive and which hold an unordered set. The JSON
+ * library decides the structure, so members are recognized by name, at any depth.
  */
 final class JsonMembers {
     private static final Set<String> NAMING = Set.of("JsonProperty", "JsonbProperty", "JsonGetter");

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonScalars {
     private static final Map<Class<?>, Form> FORMS = new HashMap<>();
 
-    /** What a type expects, in the words of an error message, and the parser, which throws on other text. */
+    /** The parser of a scalar type, and a description of valid input for error messages. */
     record Form(String expected, Function<String, Object> parser) {}
 
     static {
@@ -122,7 +122,7 @@ final class JsonScalars {
         return text.charAt(0);
     }
 
-    /** Returns the form of a wrapper or another scalar class; null for {@code Void}. */
+    /** Returns the JSON parser and input description of a scalar class, or null for {@code Void}. */
     static @Nullable Form form(Class<?> type) {
         return FORMS.get(type);
     }

@@ -82,7 +82,10 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         return Digests.of(JsonText.write(canonical(tree(value), members.isSet(), true)));
     }
 
-    /** Sorts members and sets. A digest also ignores trailing zeros, which a library may drop when it reads. */
+    /**
+     * Returns a JSON tree with its object members and sets sorted. For a digest, it also strips trailing zeros from
+     * numbers, because a JSON library may drop them.
+     */
     private @Nullable Object canonical(@Nullable Object tree, boolean set, boolean forDigest) {
         if (tree instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> sorted = new TreeMap<>();

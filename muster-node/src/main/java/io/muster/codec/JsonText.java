@@ -49,7 +49,7 @@ public final class JsonText {
         return number;
     }
 
-    /** Returns a tree as compact JSON. Any other object, and a number that JSON lacks, becomes a string. */
+    /** Returns a tree as compact JSON. NaN, infinities and objects of other classes are written as strings. */
     static String write(@Nullable Object tree) {
         StringBuilder out = new StringBuilder();
         write(out, tree);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of {@link ShapeBuilder} that decides which types are stored as JSON, and builds their shapes. */
 final class JsonTypes {
-    /** The names in {@code muster.codec.json-types}. Like an annotation, a name holds for the whole JVM. */
+    /** The class names configured in {@code muster.codec.json-types}. They apply to all nodes in this JVM. */
     private static final Set<String> CONFIGURED = ConcurrentHashMap.newKeySet();
 
     private final JsonLibraries libraries = new JsonLibraries();

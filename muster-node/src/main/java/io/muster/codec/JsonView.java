@@ -23,7 +23,7 @@ final class JsonView {
     /** The member that holds a variant without members of its own, such as an enum constant. */
     static final String VALUE = "@value";
 
-    /** Shorter texts occur in too many messages by chance. */
+    /** The minimum length of a secret that is redacted from messages. Shorter strings match too often by chance. */
     private static final int SECRET_MIN = 4;
 
     private final Masks masks;
@@ -33,7 +33,10 @@ final class JsonView {
         this.masks = masks;
     }
 
-    /** Returns the texts that a conversion masks, longest first. If it fails, returns those up to the failure. */
+    /**
+     * Runs a conversion to JSON and returns the sensitive strings that it masked, longest first. If the conversion
+     * fails, returns the strings found until then.
+     */
     static List<String> secretsOf(Consumer<JsonView> conversion) {
         JsonView view = new JsonView(Masks.NONE);
         try {
@@ -91,7 +94,7 @@ final class JsonView {
         };
     }
 
-    /** Masks a tree whose objects have no known class, by the descriptions of its own type and the given ones. */
+    /** Returns a copy of an untyped JSON tree that hides the members matched by {@code own} or by this view's masks. */
     private @Nullable Object masked(@Nullable Object tree, Masks own, boolean hidden) {
         Object shown = tree;
         if (tree instanceof Map<?, ?> map) {
@@ -162,7 +165,7 @@ final class JsonView {
         return object(pairs);
     }
 
-    /** Returns pairs as an object, or as they are if a key is structured or null. */
+    /** Converts key-value pairs to a JSON object. Returns the list unchanged if a key is null, a map or a list. */
     static Object object(List<List<@Nullable Object>> pairs) {
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();
         for (List<@Nullable Object> pair : pairs) {

@@ -39,7 +39,7 @@ public final class MalformedValueException extends RuntimeException {
                 place + ": at byte " + in.position() + ": rejected by its type: " + e, in.position(), e);
     }
 
-    /** Offset of the offending byte from the start of the value. */
+    /** Returns the offset of the offending byte from the start of the value. */
     public long position() {
         return position;
     }

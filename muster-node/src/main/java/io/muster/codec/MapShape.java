@@ -93,7 +93,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         return fill(in, kind.make().apply(Containers.comparator(made)));
     }
 
-    /** An unmodifiable map in a final field is a constant, so there is nothing to restore. */
+    /** Does nothing and returns true, because an unmodifiable map in a final field needs no restoring. */
     @Override
     public boolean move(Map<Object, Object> value, Map<Object, Object> kept) {
         return true;

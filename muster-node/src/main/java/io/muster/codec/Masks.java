@@ -36,7 +36,7 @@ final class Masks {
 
     private record Argument(String method, String name, String index, String count) {}
 
-    /** Reads descriptions, and ignores those of an unknown form. */
+    /** Parses descriptions from {@link #ofMember} and {@link #ofParameter}, and ignores those in an unknown format. */
     Masks(Set<String> descriptions) {
         for (String description : descriptions) {
             List<String> words = List.of(description.split(" ", -1));
@@ -48,13 +48,15 @@ final class Masks {
         }
     }
 
-    /** Ignores case and separators, which the naming strategy of a JSON library changes. */
+    /** Hashes a name, ignoring case and separators, because the naming strategy of a JSON library may change them. */
     static String hash(String name) {
         String plain = name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
         return HexFormat.of().toHexDigits(plain.hashCode());
     }
 
-    /** Describes the member {@code name} of a class whose members have the stored names {@code all}. */
+    /**
+     * Returns the string that identifies a sensitive member by the hashed names of its class, itself and its siblings.
+     */
     static String ofMember(String owner, String name, Collection<String> all) {
         return "m " + hash(owner) + " " + hash(name)
                 + all.stream()
@@ -101,8 +103,8 @@ final class Masks {
     }
 
     /**
-     * Returns whether to hide an argument. If the name is unknown and only another number of parameters is described,
-     * any argument may be the sensitive one.
+     * Returns whether an argument must be masked. If its name is unknown and the method's parameter count has changed,
+     * every argument is masked, because any of them may be the sensitive one.
      */
     boolean hides(String method, @Nullable String name, int index, int count) {
         String wanted = hash(method);

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The constructor that takes all fields of a class.
  *
- * @param constructor the constructor
  * @param fields for each parameter, the field that it stands for
  */
 record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
-    /** Returns the matching constructor, or null. Of several, every JVM chooses the same. */
+    /**
+     * Returns a constructor that takes exactly the given fields, or null. The choice among several is deterministic.
+     */
     static @Nullable MatchingConstructor find(Class<?> type, List<Field> fields) {
         return Stream.of(type.getDeclaredConstructors())
                 .filter(constructor -> !constructor.isSynthetic() && constructor.getParameterCount() == fields.size())
@@ -31,7 +32,10 @@ record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
                 .orElse(null);
     }
 
-    /** Parameters match by name where the class file has names, and else by type, in the order of declaration. */
+    /**
+     * Assigns a field to each constructor parameter, or returns null if that fails. Parameters match by name if the
+     * class file has names, and otherwise by type in declaration order.
+     */
     private static @Nullable MatchingConstructor match(Constructor<?> constructor, List<Field> fields) {
         List<Field> left = new ArrayList<>(fields);
         Parameter[] parameters = constructor.getParameters();
@@ -62,8 +66,8 @@ record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
     }
 
     /**
-     * Returns a maker that takes the values of {@code order}. A field that the constructor has given another value is
-     * then set, so that a constructor that converts its arguments cannot change a value at each decoding.
+     * Returns a factory that takes the field values in the given order. It overwrites any field that the constructor
+     * set to a different value, so that repeated decoding cannot alter the data.
      */
     Access.Maker maker(List<Field> order) {
         Access.Maker make = Access.maker(constructor);

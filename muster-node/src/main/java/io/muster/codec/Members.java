@@ -17,10 +17,10 @@ final class Members {
     private final Member[] list;
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    /** Null if unknown members are skipped silently, as those of exceptions are. */
+    /** The policy for stored members that the class no longer has; null to skip them silently, as for exceptions. */
     private final @Nullable RemovedMembers removed;
 
-    /** The indexes of the members that are left out while they have no value. */
+    /** The indexes of the {@link Added} members, which are not encoded while they have their default value. */
     private final BitSet added;
 
     /** A member's names, accessors and shape. */

@@ -31,13 +31,13 @@ record Names(String current, List<String> accepted) {
         return of(type.getSimpleName(), type);
     }
 
-    /** The name that is written and digested. A rename does not change it. */
+    /** Returns the name that is encoded and digested: the first {@link Formerly} name, or else the current name. */
     String stored() {
         return accepted.getFirst();
     }
 
     /**
-     * Reports annotations that make a stored name ambiguous. Equal current names are left to the caller.
+     * Reports {@link Formerly} names that are invalid or ambiguous. The caller checks for duplicate current names.
      *
      * @param dropped the names whose values are discarded
      */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NotEncodableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** Longer paths are not extended: a cycle would repeat itself until the depth limit. */
+    /** The length beyond which a path is not extended, because a cyclic value would repeat it up to the depth limit. */
     private static final int PATH_MAX = 300;
 
     private final String path;

@@ -11,7 +11,7 @@ final class ObjectShape implements Shape<Object> {
     /** A newly constructed instance, which is never modified. Created on first use, possibly twice. */
     private volatile @Nullable Object sample;
 
-    /** Incomplete until {@link #complete}: a recursive type refers to itself. */
+    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
     ObjectShape(Class<?> type) {
         this.type = type;
         members = new Members(type.getSimpleName(), List.of(), null);
@@ -58,7 +58,10 @@ final class ObjectShape implements Shape<Object> {
         members.write(out, value, out.exact() || needsSample(out, value) ? sample() : null);
     }
 
-    /** The reader refills what the constructor creates, so that decides whether a field keeps its comparator. */
+    /**
+     * Returns whether a field holds a sorted collection whose order must be checked. The check needs a newly
+     * constructed instance, because decoding keeps only a comparator that the constructor supplies.
+     */
     private boolean needsSample(Packer out, Object value) {
         for (int i = 0; i < members.count() && out.sortOrders() != SortOrders.Policy.IGNORE; i++) {
             Members.Member member = members.member(i);

@@ -9,8 +9,7 @@ import java.util.function.Predicate;
 /**
  * A field and the class that declares it.
  *
- * @param owner the class, with what its type variables stand for
- * @param field the field
+ * @param owner the declaring class, with its type arguments resolved
  */
 record OwnedField(Resolved owner, Field field) {
 

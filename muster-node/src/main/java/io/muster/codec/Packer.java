@@ -44,7 +44,7 @@ public final class Packer {
 
     private byte[] buffer;
     private int size;
-    /** Invariant: {@code 0 <= depth <= DEPTH_MAX}. */
+    /** The number of open containers, from 0 to {@link #DEPTH_MAX}. */
     private int depth;
 
     private boolean exact;
@@ -95,7 +95,7 @@ public final class Packer {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** Makes collections record their concrete class from here on; for states, see {@link CollectionForms}. */
+    /** Makes collections that are written from now on record their concrete class, as snapshots require. */
     public void beExact() {
         exact = true;
     }
@@ -125,7 +125,9 @@ public final class Packer {
         return sorted;
     }
 
-    /** Sorts by their bytes the parts that begin at the given offsets. The last part extends to the end. */
+    /**
+     * Sorts the encoded elements at the given buffer offsets by their bytes. The last element ends at {@link #size}.
+     */
     void sort(int[] begins) {
         int first = begins[0];
         byte[] parts = Arrays.copyOfRange(buffer, first, size);
@@ -149,14 +151,14 @@ public final class Packer {
         return frozen != null && elements >= Frozen.ELEMENTS_MIN;
     }
 
-    /** Sets the location that the errors of deferred parts report. */
+    /** Records the path of the value being written, for the error message in case its deferred encoding fails. */
     void at(String where) {
         if (frozen != null) {
             frozen.at(where);
         }
     }
 
-    /** Defers the next part until {@link Frozen#write}. Requires that {@link #canWait} returned true. */
+    /** Defers writing the content until {@link Frozen#write} runs. Call it only if {@link #canWait} returned true. */
     void later(Consumer<Packer> content) {
         flush();
         int here = depth;

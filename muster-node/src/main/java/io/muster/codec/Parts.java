@@ -36,19 +36,21 @@ public final class Parts {
     private final Codecs codecs;
     private final Map<Class<?>, TypeCodec<?>> known = new HashMap<>();
 
-    /** Creates the parts of one owner, which messages name as {@code where}. */
+    /**
+     * Creates the snapshot reader and writer of one state machine or bean; {@code where} names it in error messages.
+     */
     public Parts(String where, Codecs codecs) {
         this.where = where;
         this.codecs = codecs;
     }
 
-    /** Synchronized, because a frozen state is written on another thread. */
+    /** Returns the cached codec of a class. It is synchronized because a snapshot may be written on another thread. */
     @SuppressWarnings("unchecked")
     private synchronized <T> TypeCodec<T> codec(Class<T> type) {
         return (TypeCodec<T>) known.computeIfAbsent(type, t -> codecs.of(t, where + ": " + t.getSimpleName()));
     }
 
-    /** Writes parts by calling the application's {@code save}. */
+    /** Writes the named parts of a snapshot by calling the application's {@code save} method. */
     public void write(Packer packer, Consumer<SnapshotOut> content) {
         packer.beExact();
         content.accept(new Out(packer));
@@ -56,7 +58,7 @@ public final class Parts {
     }
 
     /**
-     * Reads parts by calling the application's {@code load}.
+     * Reads the named parts of a snapshot by calling the application's {@code load} method.
      *
      * @throws IllegalStateException if it does not read exactly the stored parts
      */
@@ -69,7 +71,7 @@ public final class Parts {
         }
     }
 
-    /** Writes parts. */
+    /** The {@link SnapshotOut} that is passed to the application's {@code save} method. */
     private final class Out implements SnapshotOut {
         private final Packer out;
 
@@ -125,7 +127,7 @@ public final class Parts {
         }
     }
 
-    /** Reads parts. */
+    /** The {@link SnapshotIn} that is passed to the application's {@code load} method. */
     private final class In implements SnapshotIn {
         private final Unpacker in;
         private @Nullable String next;

@@ -19,7 +19,7 @@ final class RecordShape implements Shape<Object> {
     private Members members;
     private Access.Maker maker;
 
-    /** Incomplete until {@link #complete}: a recursive type refers to itself. */
+    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
     RecordShape(Class<?> type) {
         this.type = type;
         name = type.getSimpleName();
@@ -53,7 +53,7 @@ final class RecordShape implements Shape<Object> {
     }
 
     private void checkClass(Object value) {
-        // For a record, a value of another class keeps failing with the cast, whose message results may have stored.
+        // Records are left to fail at the cast, because stored results may contain the message of that exception.
         if (value.getClass() != type && !type.isRecord()) {
             ObjectShape.checkClass(type, value);
         }

@@ -33,18 +33,13 @@ public final class ReleaseFingerprint {
         }
     };
 
-    // Sorted, because reflection returns members in no defined order.
+    // The classes that remain to be hashed, sorted by name because reflection returns members in no defined order.
     private final TreeMap<String, Class<?>> pending = new TreeMap<>();
     private final Set<Class<?>> seen = new HashSet<>();
 
     private ReleaseFingerprint() {}
 
-    /**
-     * Returns the fingerprint of a class.
-     *
-     * @param type a state machine or a replicated bean
-     * @return equal in all processes that run the same class files
-     */
+    /** Returns the fingerprint of a state machine or bean class, which is equal wherever the class files are equal. */
     public static long of(Class<?> type) {
         return KNOWN.get(type);
     }
@@ -115,7 +110,9 @@ public final class ReleaseFingerprint {
         }
     }
 
-    /** Nodes of one release may run on different JDKs. */
+    /**
+     * Returns whether a class is not part of the JDK. JDK classes are not hashed, because nodes may run different JDKs.
+     */
     private static boolean isOfApplication(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader != null && !loader.equals(ClassLoader.getPlatformClassLoader());

@@ -37,7 +37,10 @@ final class RemovedMembers {
         return names;
     }
 
-    /** Adds a stored name without a member to a bounded list, unless it was dropped on purpose. */
+    /**
+     * Adds the name of a stored member that the class lacks to {@code unknown}, unless {@link Dropped} names it or the
+     * list is full.
+     */
     void collect(String name, List<String> unknown) {
         if (!dropped.contains(name) && unknown.size() < NAMES_MAX) {
             unknown.add(printable(name));
@@ -45,11 +48,11 @@ final class RemovedMembers {
     }
 
     /**
-     * Accepts or refuses the loss of stored members.
+     * Warns about stored members that the class no longer has, or rejects the data if they may have been renamed.
      *
-     * @param unknown what {@link #collect} has gathered
+     * @param unknown the stored members that the class lacks
      * @param added the members of the class that the stored data lacks
-     * @throws MalformedValueException if there are both
+     * @throws MalformedValueException if neither list is empty
      */
     void check(Unpacker in, List<String> unknown, List<String> added) {
         if (!unknown.isEmpty() && !added.isEmpty()) {
@@ -69,7 +72,7 @@ final class RemovedMembers {
         }
     }
 
-    /** Stored names are untrusted, and end up in logs. */
+    /** Truncates an untrusted name and replaces its control characters, so that it is safe to log. */
     private static String printable(String name) {
         return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)).replaceAll("\\p{Cntrl}", "?");
     }

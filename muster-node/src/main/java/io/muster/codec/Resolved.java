@@ -146,7 +146,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
                         : arguments.stream().map(Resolved::toString).collect(Collectors.joining(", ", "<", ">")));
     }
 
-    /** The type as a user would write it, without packages. */
+    /** Formats a type as in source code, without package names. */
     static String print(Type type) {
         return switch (type) {
             case Class<?> plain -> plain.getSimpleName();

@@ -67,9 +67,8 @@ interface Shape<T> {
     }
 
     /**
-     * Moves the content of {@code value} into {@code kept}, for a final field that {@link #refill} could not fill.
-     *
-     * @return false if that cannot be done
+     * Copies the content of {@code value} into {@code kept}, the object in a final field, and returns false if that is
+     * not possible.
      */
     default boolean move(T value, T kept) {
         return false;
@@ -83,7 +82,9 @@ interface Shape<T> {
         }
     }
 
-    /** Like {@link #put}, for a field where {@link #refill} will find what the constructor has {@code made}. */
+    /**
+     * Writes the nullable value of a field. {@code made} is the field's initial value, which the decoder will refill.
+     */
     default void put(Packer out, @Nullable T value, @Nullable Object made) {
         put(out, value);
     }

@@ -35,13 +35,18 @@ final class ShapeBuilder {
 
     private final Map<Resolved, Shape<?>> known;
     private final Map<Class<?>, Shape<Object>> foreign;
-    /** The new shapes that may be recursive. Others are not cached, so that each location reports its problems. */
+    /**
+     * The shapes that this builder has created for classes, which may be recursive. Other shapes are not cached, so
+     * that their problems are reported at each use.
+     */
     private final Map<Resolved, Shape<?>> fresh = new HashMap<>();
 
     private final ClassShapes classes = new ClassShapes(this);
     private final List<CodecProblem> problems = new ArrayList<>();
 
-    /** Null for {@link Codecs#original}. */
+    /**
+     * The support for types that are stored as JSON, or null if only the types of {@link Codecs#original} are accepted.
+     */
     private final @Nullable JsonTypes json;
 
     ShapeBuilder(Map<Resolved, Shape<?>> known, Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
@@ -50,12 +55,14 @@ final class ShapeBuilder {
         this.foreign = foreign;
     }
 
-    /** Returns whether all types of the manual's table are accepted, or only those of {@link Codecs#original}. */
+    /**
+     * Returns whether all supported types are accepted, rather than only those that every Muster release can encode.
+     */
     boolean allTypes() {
         return json != null;
     }
 
-    /** The shape of a field or component with {@link StoredAsJson}; null for any other. */
+    /** Returns the shape of a member that is annotated with {@link StoredAsJson}, or null for any other member. */
     @Nullable
     Shape<Object> jsonShape(AnnotatedElement member, Type type, Resolved owner, String path) {
         if (json == null || !member.isAnnotationPresent(StoredAsJson.class)) {
@@ -73,12 +80,12 @@ final class ShapeBuilder {
         return problems;
     }
 
-    /** Makes a shape known before it is complete, so that a recursive type finds itself. */
+    /** Registers a shape before it is complete, so that a recursive type can refer to it. */
     void share(Resolved type, Shape<?> shape) {
         fresh.put(type, shape);
     }
 
-    /** The shapes that this request added. */
+    /** Returns the shapes that this builder has registered, by type. */
     Map<Resolved, Shape<?>> fresh() {
         return fresh;
     }
@@ -95,7 +102,10 @@ final class ShapeBuilder {
         return shape(type, owner, path, false);
     }
 
-    /** Returns the shape of a field that a constructor initializes, which can supply a comparator. */
+    /**
+     * Returns the shape of a field. The keys of a sorted collection need not be comparable here, because the owner's
+     * constructor can supply a comparator.
+     */
     Shape<Object> fieldShape(Type type, Resolved owner, String path) {
         return shape(type, owner, path, true);
     }
@@ -133,7 +143,7 @@ final class ShapeBuilder {
         }
     }
 
-    /** The shape of the type argument {@code index}. */
+    /** Returns the shape of the type argument at the given index. */
     private Shape<Object> argument(Resolved type, int index, Place place) {
         Resolved argument = type.arguments().get(index);
         checkOrder(argument, place);

@@ -21,11 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class SortOrders {
     /** What a {@link Packer} does with a collection that would lose its order. */
     enum Policy {
-        /** Writes the elements. Bytes that are produced in apply must be the same in every release. */
+        /**
+         * Writes the elements and accepts the loss of order. Used for command results, whose bytes must be the same in
+         * every release.
+         */
         IGNORE,
         /** Throws {@link NotEncodableException}. */
         REFUSE,
-        /** Writes a form if one describes the order, and otherwise refuses. Only this JVM may read the bytes. */
+        /**
+         * Records the collection's class and comparator if they are standard ones, and otherwise throws. Used only for
+         * copies within this JVM.
+         */
         KEEP
     }
 
@@ -71,7 +77,7 @@ final class SortOrders {
                 && (!keepsSequence || (String.CASE_INSENSITIVE_ORDER.equals(own) && kind.type() != ArrayList.class));
     }
 
-    /** Returns the refusal of a container whose order would be lost. */
+    /** Returns the exception for a container whose sort order would be lost in encoding. */
     static NotEncodableException refusal(Object value, Class<?> declared) {
         Comparator<?> own = comparator(value);
         String type = value.getClass().getSimpleName();

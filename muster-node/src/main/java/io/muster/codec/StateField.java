@@ -25,12 +25,12 @@ public final class StateField {
         this.codec = codec;
     }
 
-    /** The simple names of the declaring class and of the field, separated by a dot. */
+    /** Returns the simple names of the declaring class and of the field, separated by a dot. */
     public String id() {
         return owner.current() + "." + names.current();
     }
 
-    /** The id in snapshots and digests, which a declared rename does not change. */
+    /** Returns the field's id in snapshots and digests. A rename that is declared with {@code @Formerly} keeps it. */
     String storedId() {
         return storedId;
     }
@@ -47,7 +47,7 @@ public final class StateField {
         return names;
     }
 
-    /** The codec of the field's type. */
+    /** Returns the codec of the field's type. */
     public TypeCodec<Object> codec() {
         return codec;
     }

@@ -12,11 +12,11 @@ final class SumShape implements Shape<Object> {
     private final Map<String, Variant> byName = new HashMap<>();
     private final Map<Class<?>, Shape<Object>> shapes = new LinkedHashMap<>();
 
-    /** One permitted class. */
+    /** A permitted subclass of the sealed type, with its encoded name and the digest of that name. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Variant(byte[] packedName, long digest, Shape<Object> shape) {}
 
-    /** Incomplete until {@link #complete}: a recursive type refers to itself. */
+    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
     SumShape(Class<?> type) {
         name = type.getSimpleName();
     }

@@ -36,7 +36,10 @@ final class TextScalars {
         return tag;
     }
 
-    /** A date has the bytes and the digest of an instant, so that a member can change between the two. */
+    /**
+     * Returns the shape of {@code Date}. It encodes like {@code Instant}, so that a field can change between the two
+     * types.
+     */
     @SuppressWarnings("unchecked") // the shape of Instant
     private static Scalar<Date> date() {
         Shape<Instant> instants = (Shape<Instant>) Objects.requireNonNull(Scalars.of(Instant.class));
@@ -47,7 +50,7 @@ final class TextScalars {
                 .mutable();
     }
 
-    /** {@code java.sql.Date} does not support {@code toInstant}. */
+    /** Converts a date without calling {@code toInstant}, which {@code java.sql.Date} does not support. */
     @SuppressWarnings("JavaUtilDate")
     static Instant instant(Date date) {
         return Instant.ofEpochMilli(date.getTime());

@@ -22,7 +22,7 @@ public final class TypeCodec<T> {
     private final boolean immutable;
     // The initial size of a buffer. It is only a hint, so races are harmless.
     private int capacity;
-    // Computed on first use, perhaps twice.
+    // The cached result of {@link #sensitiveFields()}, or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
 
     TypeCodec(Type type, String where, Shape<T> shape) {
@@ -32,7 +32,7 @@ public final class TypeCodec<T> {
         this.immutable = shape.immutable(new HashSet<>());
     }
 
-    /** The type as it was declared. */
+    /** Returns the declared type of the values. */
     public Type type() {
         return type;
     }
@@ -43,22 +43,20 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Encodes a value. Equal values are equal bytes in every JVM, since what a write returns is part of the digest.
+     * Encodes a value. Equal values give equal bytes in every JVM, which replicas need to compare their results.
      *
-     * @param value the value; null if the type is not a primitive
-     * @throws NotEncodableException if it breaks a rule that its type cannot express, or holds a sorted collection
-     *     that would lose its order
+     * @throws NotEncodableException if the value cannot be encoded, or holds a sorted collection that would lose its
+     *     order
      */
     public byte[] encode(@Nullable T value) {
         return encode(value, SortOrders.Policy.REFUSE);
     }
 
     /**
-     * Like {@link #encode}, but accepts a sorted collection that loses its order. It is for bytes that every release
-     * must compute alike, such as the result of a write.
+     * Like {@link #encode}, but accepts a sorted collection whose comparator would be lost. Used for bytes that must be
+     * the same in every release, such as the result of a write.
      *
-     * @param value the value; null if the type is not a primitive
-     * @throws NotEncodableException if it breaks a rule that its type cannot express
+     * @throws NotEncodableException if the value cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable T value) {
         return encode(value, SortOrders.Policy.IGNORE);
@@ -77,16 +75,15 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Decodes a value that must fill all bytes.
+     * Decodes a value that occupies the whole array. Another version of the type may have encoded it.
      *
-     * @param bytes what {@link #encode} returned, possibly by another version of the type
-     * @throws MalformedValueException if they are not a value of this type
+     * @throws MalformedValueException if the bytes are not a value of this type
      */
     public @Nullable T decode(byte[] bytes) {
         return decode(bytes, 0);
     }
 
-    /** Decodes a value that must fill the bytes from an offset to the end. */
+    /** Decodes a value that occupies the array from an offset to its end. */
     public @Nullable T decode(byte[] bytes, int offset) {
         Unpacker in = new Unpacker(bytes, offset, bytes.length - offset);
         T value = read(in);
@@ -95,10 +92,9 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Decodes what {@link #encodeInAnyOrder} returned, from an offset to the end.
+     * Decodes the output of {@link #encodeInAnyOrder} from an offset, and checks that sorted collections kept their
+     * order.
      *
-     * @param bytes the bytes
-     * @param offset where the value begins
      * @throws NotEncodableException if a sorted collection would have another order than the encoded one
      * @throws MalformedValueException if the bytes are not a value of this type
      */
@@ -149,7 +145,7 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Like {@link #read}, but fills {@code made} if possible; see {@link Shape#refill}. */
+    /** Like {@link #read}, but reuses {@code made}, the field's initial value, if it is a modifiable collection. */
     @Nullable
     T refill(Unpacker in, @Nullable Object made) {
         try {
@@ -159,19 +155,18 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** See {@link Shape#move}. */
+    /** Copies the content of {@code value} into {@code kept}, and returns false if that is not possible. */
     boolean move(T value, T kept) {
         return shape.move(value, kept);
     }
 
     /**
-     * A fingerprint of a value: equal for equal content on every JVM, whatever was put into a hash map first.
+     * Returns a hash of a value that is equal for equal content on every JVM.
      *
      * <p>Order counts where the declared type promises one (lists, arrays, sorted and linked collections) and nowhere
      * else. Floating point numbers count by their raw bits, enums by name. A value and its decoded copy agree.
      *
-     * @param value the value
-     * @throws NotEncodableException if it could not be encoded either
+     * @throws NotEncodableException if the value cannot be encoded
      */
     public long digest(@Nullable T value) {
         try {
@@ -201,7 +196,6 @@ public final class TypeCodec<T> {
     /**
      * Returns an encoded value as compact JSON, with {@code "***"} for each sensitive member.
      *
-     * @param encoded what {@link #encode} returned
      * @param sensitive members to mask besides the annotated ones, from {@link #sensitiveFields} of any version
      * @throws MalformedValueException if the bytes are not a value of this type
      */
@@ -239,9 +233,8 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Returns the texts of the sensitive values that have at least four characters, longest first.
-     *
-     * @param encoded what {@link #encode} returned; bytes that do not decode have no such texts
+     * Returns the sensitive strings of at least four characters in an encoded value, longest first, for redacting
+     * messages. The list is empty if the bytes cannot be decoded.
      */
     public List<String> secrets(byte[] encoded) {
         return sensitiveFields().isEmpty()

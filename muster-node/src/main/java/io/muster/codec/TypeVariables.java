@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TypeVariables {
     private final Map<TypeVariable<?>, Type> bound = new HashMap<>();
 
-    /** Reads the supertypes of a class or interface. */
+    /** Collects the type arguments that a class or interface passes to its supertypes. */
     public TypeVariables(Class<?> type) {
         bindParents(type);
     }
@@ -52,20 +52,12 @@ public final class TypeVariables {
         };
     }
 
-    /**
-     * {@return the resolved form of each type}
-     *
-     * @param types types from the signatures of the class or its supertypes
-     */
+    /** Applies {@link #resolve(Type)} to each type. */
     public Type[] resolve(Type[] types) {
         return Arrays.stream(types).map(this::resolve).toArray(Type[]::new);
     }
 
-    /**
-     * {@return a type with all known variables replaced} The others stay, and the codec refuses them.
-     *
-     * @param type a type from a signature of the class or its supertypes
-     */
+    /** Replaces the known type variables in a type with their arguments. Unknown variables are left unchanged. */
     public Type resolve(Type type) {
         if (type instanceof TypeVariable<?> variable) {
             return bound.getOrDefault(variable, variable);
@@ -95,7 +87,7 @@ public final class TypeVariables {
         }
     }
 
-    /** A generic type with other arguments; equal to what reflection gives for the same type. */
+    /** A parameterized type with substituted arguments, which equals the JDK's representation of the same type. */
     private static final class Bound implements ParameterizedType {
         private final Type raw;
         private final @Nullable Type owner;

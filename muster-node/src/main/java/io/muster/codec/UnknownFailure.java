@@ -6,6 +6,5 @@ import org.jspecify.annotations.Nullable;
  * The class name and message of an exception that is not registered or could not be rebuilt.
  *
  * @param className binary name of its class; never loaded
- * @param message its message
  */
 public record UnknownFailure(String className, @Nullable String message) implements Failure {}

@@ -32,9 +32,9 @@ public final class Unpacker {
     private long origin;
 
     private int end;
-    /** Invariant: {@code at <= end}. */
+    /** The index of the next unread byte in {@code bytes}; at most {@code end}. */
     private int at;
-    /** Invariant: {@code 0 <= depth <= Packer.DEPTH_MAX}. */
+    /** The number of open containers, from 0 to {@link Packer#DEPTH_MAX}. */
     private int depth;
 
     private boolean exact;
@@ -62,7 +62,10 @@ public final class Unpacker {
         this.bytes = new byte[Packer.STREAM_BUFFER];
     }
 
-    /** Returns whether the bytes are exactly one value of any type. No version of any codec writes other bytes. */
+    /**
+     * Returns whether the bytes are exactly one MessagePack value. If not, no version of the codec can have written
+     * them.
+     */
     public static boolean wellFormed(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);
         try {
@@ -73,7 +76,7 @@ public final class Unpacker {
         return in.remaining() == 0;
     }
 
-    /** Bytes read so far. */
+    /** Returns the number of bytes read so far. */
     public long position() {
         return origin + at;
     }
@@ -83,12 +86,12 @@ public final class Unpacker {
         return end - at;
     }
 
-    /** Accepts the collection forms that {@link Packer#beExact} enables. */
+    /** Makes this unpacker accept collections that are tagged with their concrete class, as in snapshots. */
     public void beExact() {
         exact = true;
     }
 
-    /** From here on sorted collections report through {@link #noteReordered} if they change the order of the bytes. */
+    /** Enables the check that decoded sorted collections keep the encoded element order; see {@link #reordered()}. */
     void watchOrder() {
         watchesOrder = true;
     }
@@ -279,7 +282,9 @@ public final class Unpacker {
         }
     }
 
-    /** Opens an array and returns its size. Unless the input is a stream, the size is checked against it. */
+    /**
+     * Opens an array and returns its element count, which is checked against the remaining input if its size is known.
+     */
     public int array() {
         enter();
         return arrayHead();
@@ -306,7 +311,7 @@ public final class Unpacker {
         return format & 0xf;
     }
 
-    /** Opens a map and returns its size. Unless the input is a stream, the size is checked against it. */
+    /** Opens a map and returns its entry count, which is checked against the remaining input if its size is known. */
     public int map() {
         enter();
         int count = head("map", 0x80, 0xde);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The types that are deliberately unsupported, each with a recommended alternative. */
 final class UnsupportedTypes {
-    /** The end of the advice for a type that the application can keep. */
+    /** The closing words of an error message, which explain how to store an unsupported type anyway. */
     static final String WAYS_OUT =
             "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the types and examples";
 

@@ -24,7 +24,7 @@ public final class UntypedJson {
     private static final String BASE64 = "base64:";
     private static final int UUID_BYTES = 16;
 
-    /** A pair of numbers is taken for an instant if its seconds are between the years 2001 and 2100. */
+    /** The lowest epoch second (in 2001) for which a pair of numbers is displayed as an instant. */
     private static final long SECONDS_MIN = 1_000_000_000L;
 
     private static final long SECONDS_MAX = 4_102_444_800L;
@@ -163,7 +163,7 @@ public final class UntypedJson {
         return new UUID(buffer.getLong(), buffer.getLong()).toString();
     }
 
-    /** Returns bytes as the text that they spell, and as marked Base64 if they spell none. */
+    /** Returns bytes as UTF-8 text if they are printable, and otherwise as Base64 with the prefix {@code base64:}. */
     static String text(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         boolean readable = !text.startsWith(BASE64)
@@ -172,7 +172,7 @@ public final class UntypedJson {
         return readable ? text : BASE64 + Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** The inverse of {@link #text}. */
+    /** Converts the output of {@link #text} back to bytes. */
     static byte[] bytes(String text) {
         return text.startsWith(BASE64)
                 ? Base64.getDecoder().decode(text.substring(BASE64.length()))

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * instance and calls {@link #poll}; lookups run one at a time on a separate thread.
  */
 public final class Discovery {
-    /** More addresses are not used. */
+    /** The maximum number of discovered addresses; any others are ignored. */
     public static final int ADDRESSES_MAX = 256;
 
     private static final Comparator<PeerAddress> ORDER =
@@ -52,14 +52,11 @@ public final class Discovery {
     }
 
     /**
-     * Every address of one name, at one port. Nothing is asked before the first {@link #poll}.
+     * Creates a discovery that resolves a DNS name and combines each address with the given port. The first lookup
+     * starts at the first {@link #poll}.
      *
-     * @param name host name whose addresses are those of peers
-     * @param port port at each of them
-     * @param pause time from one question to the next, {@code muster.discovery.poll-interval}
-     * @param resolver may block
-     * @param whenAnswered called on another thread with every answer, to wake the polling thread
-     * @return not asked yet
+     * @param pause the time between lookups
+     * @param whenAnswered called on another thread after each lookup, to wake the polling thread
      */
     public static Discovery byName(String name, int port, Duration pause, Resolver resolver, Runnable whenAnswered) {
         if (name.isBlank() || port < 1 || port > 65_535) {
@@ -73,22 +70,19 @@ public final class Discovery {
     }
 
     /**
-     * The addresses in a file, which is read again each time. It may be missing until there is something to say.
+     * Creates a discovery that periodically rereads a {@link PeerFile}, which need not exist yet.
      *
-     * @param file as {@link PeerFile} describes it
-     * @param pause time from one reading to the next, {@code muster.discovery.poll-interval}
-     * @param whenAnswered called on another thread with every answer, to wake the polling thread
-     * @return not read yet
+     * @param pause the time between reads
+     * @param whenAnswered called on another thread after each read, to wake the polling thread
      */
     public static Discovery inFile(Path file, Duration pause, Runnable whenAnswered) {
         return new Discovery(file.toString(), () -> PeerFile.read(file), pause, whenAnswered);
     }
 
     /**
-     * Asks if it is time, and takes the answer if there is one. Never waits.
+     * Starts a lookup if one is due, and collects its result if it has finished. Never blocks.
      *
-     * @param nowNanos monotonic time
-     * @return all addresses in a fixed order if they have changed since the last call, otherwise null
+     * @return the sorted addresses if they have changed since the last call, and otherwise null
      */
     public @Nullable List<PeerAddress> poll(long nowNanos) {
         if (lookup == null && (!asked || nowNanos - askAt >= 0)) {
@@ -114,7 +108,7 @@ public final class Discovery {
             }
         }
         failure = running.failure();
-        // in a fixed order, since resolvers turn their answers round from one question to the next
+        // Sort, because DNS resolvers rotate the order of their answers.
         List<PeerAddress> next =
                 found.stream().distinct().sorted(ORDER).limit(ADDRESSES_MAX).toList();
         if (next.isEmpty() || next.equals(known)) {
@@ -134,20 +128,12 @@ public final class Discovery {
         return asked ? Math.max(0, askAt - nowNanos) : 0;
     }
 
-    /**
-     * The addresses of the last answer that had any.
-     *
-     * @return in a fixed order, without node ids
-     */
+    /** Returns the sorted addresses from the last lookup that found any. */
     public List<PeerAddress> addresses() {
         return known;
     }
 
-    /**
-     * What went wrong with the last question.
-     *
-     * @return to be shown to an operator, empty if nothing did
-     */
+    /** Returns the error message of the last lookup, or an empty string if it succeeded. */
     public String failure() {
         return failure;
     }

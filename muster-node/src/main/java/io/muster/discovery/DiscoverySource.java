@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoverySource implements AutoCloseable {
     private static final String PREFIX = "muster.discovery.";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** The longest pause for a file and for multicast, whose lookups burden no server. */
+    /** The maximum poll interval of file and multicast discovery. It is short because they put no load on a server. */
     private static final Duration LOCAL_PAUSE = Duration.ofSeconds(1);
 
     private final MusterConfig config;
@@ -33,7 +33,7 @@ public final class DiscoverySource implements AutoCloseable {
     private final GuardedCalls calls;
 
     /**
-     * Chooses the source.
+     * Selects the source of peer addresses from the configuration.
      *
      * @param context runs a task on the calling thread, in the application's context
      * @throws DeploymentRejectedException if the source cannot be used
@@ -122,7 +122,7 @@ public final class DiscoverySource implements AutoCloseable {
         return addresses;
     }
 
-    /** Closes the socket of multicast. The application closes its own discovery. */
+    /** Closes the multicast socket, if any. A custom discovery is closed by the application. */
     @Override
     public void close() {
         if (source instanceof MulticastDiscovery multicast) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * thread listens in between. An announcement is the text {@code muster1 PORT CLUSTER}; the host is its sender.
  */
 final class MulticastDiscovery implements PeerDiscovery, AutoCloseable {
-    /** A shorter time could show only some nodes, which would then form a second cluster. */
+    /** How long to listen before reporting any peers. With a partial list, some nodes could form a second cluster. */
     private static final long LISTEN_NANOS = Duration.ofMillis(2_500).toNanos();
 
     private static final long FORGET_NANOS = Duration.ofSeconds(10).toNanos();

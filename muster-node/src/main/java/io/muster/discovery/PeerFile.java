@@ -15,12 +15,12 @@ import java.util.List;
  * address, as in {@code muster.peers}, is allowed and ignored. A {@code #} starts a comment.
  */
 final class PeerFile {
-    /** Longer than any list of peers. */
+    /** The maximum file size, which exceeds any realistic list of peers. */
     private static final int BYTES_MAX = 64 << 10;
 
     private PeerFile() {}
 
-    /** All addresses; none at all if a line makes no sense, since half of a file that is being written is no answer. */
+    /** Reads all addresses. Any invalid line fails the whole read, because the file may be only partly written. */
     static List<PeerAddress> read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {

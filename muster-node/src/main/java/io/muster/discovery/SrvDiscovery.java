@@ -69,7 +69,10 @@ final class SrvDiscovery implements PeerDiscovery {
         return addresses;
     }
 
-    /** The system's resolver may not know the names of a configured server, such as Consul's. */
+    /**
+     * Resolves an SRV target at the configured name server, such as Consul, whose names the system resolver may not
+     * know. Returns the name itself if no server is configured or no address is found.
+     */
     private List<String> hosts(DirContext dns, String target) throws NamingException {
         for (String type : server.isEmpty() ? List.<String>of() : List.of("A", "AAAA")) {
             List<String> found = records(dns, target, type);

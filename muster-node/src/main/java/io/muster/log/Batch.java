@@ -38,9 +38,9 @@ record Batch(
         int flags,
         int headerCrc) {
     static final int HEADER = 64;
-    /** A batch is closed before its payload would exceed 1 MiB, unless one record alone does. */
+    /** The payload size at which a batch is closed. Only a batch with a single record may exceed it. */
     static final int PAYLOAD_TARGET = 1 << 20;
-    /** A batch with a larger payload is never read: 24 MiB. */
+    /** The maximum payload size. A header that claims more is treated as invalid. */
     static final int PAYLOAD_MAX = 24 << 20;
 
     static final int LINK = 1;
@@ -51,7 +51,7 @@ record Batch(
     private static final int MAGIC = 0x4D534248;
     private static final int CRC_FROM = 8;
 
-    /** Whether this version knows all of its flags; the reserved bytes count as flags. */
+    /** Returns whether this version understands all flags of the batch, including the reserved bytes. */
     boolean known() {
         return (flags & ~(LINK | CHECKPOINT | MARK | CARRIED)) == 0;
     }
@@ -60,7 +60,7 @@ record Batch(
         return (flags & flag) != 0;
     }
 
-    /** Writes this header, except its own checksum, which is computed and returned. */
+    /** Writes this header into the buffer with a newly computed header checksum, and returns that checksum. */
     int seal(ByteBuffer image, int at, SegmentHeader segment) {
         image.putInt(at, MAGIC).putLong(at + 8, segment.salt()).putLong(at + 16, segment.segmentSeq());
         image.putLong(at + 24, batchSeq).putLong(at + 32, durableSeq);

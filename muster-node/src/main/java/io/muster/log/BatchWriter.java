@@ -9,21 +9,18 @@ import java.util.List;
  * write. Both the log and recovery use it. It must not be used after an exception.
  */
 final class BatchWriter {
-    /** An image that grows beyond this is written in several calls: 16 MiB. */
+    /** The buffer size at which pending records are flushed, even in the middle of a write batch. */
     static final int IMAGE_BYTES_MAX = 16 << 20;
 
-    /** As large as the largest block. */
+    /** Zeros for padding a batch to a block boundary, enough for the largest block size. */
     private static final byte[] PADDING = new byte[4096];
 
     /**
-     * The position of the next batch.
+     * The end of the log, where the next batch will be written.
      *
-     * @param segment header of the segment
-     * @param name name of its file
-     * @param file its file
-     * @param offset where the next batch starts, on a block
-     * @param batchSeq number of the last batch before it
-     * @param headerCrc header checksum of that batch
+     * @param offset the block-aligned file offset of the next batch
+     * @param batchSeq the sequence number of the preceding batch
+     * @param headerCrc the header checksum of the preceding batch
      */
     record Tail(SegmentHeader segment, String name, LogDevice.File file, int offset, long batchSeq, int headerCrc) {}
 
@@ -52,7 +49,7 @@ final class BatchWriter {
         this.durableSeq = durableSeq;
     }
 
-    /** Continues in another segment, after its header. The caller has flushed. */
+    /** Switches to writing the given segment, just after its header. The caller must have flushed the buffer. */
     void enter(SegmentHeader next, String nextName, LogDevice.File nextFile) {
         segment = next;
         name = nextName;
@@ -60,7 +57,7 @@ final class BatchWriter {
         imageOffset = SegmentHeader.BYTES;
     }
 
-    /** Whether a record of this size fits into what is left of the segment. */
+    /** Returns whether a record of this size fits into the rest of the segment. */
     boolean fits(int recordBytes) {
         int end = joins(recordBytes)
                 ? image.position() + recordBytes
@@ -68,7 +65,7 @@ final class BatchWriter {
         return imageOffset + segment.align(end) <= segment.limit();
     }
 
-    /** Whether a checkpoint fits into what is left of the segment. */
+    /** Returns whether a checkpoint fits into the rest of the segment. */
     boolean fits(List<ByteBuffer> checkpoint) {
         int end = segment.align(image.position());
         for (ByteBuffer part : checkpoint) {
@@ -85,7 +82,7 @@ final class BatchWriter {
         return payload == 0 || payload + recordBytes <= Batch.PAYLOAD_TARGET;
     }
 
-    /** Starts a batch with flags; batches without are started by {@link #record}. */
+    /** Closes the current batch, if any, and starts a new one with the given flags. */
     void open(int batchFlags) {
         closeBatch();
         reserve(Batch.HEADER);
@@ -105,7 +102,7 @@ final class BatchWriter {
         return image;
     }
 
-    /** Returns the packed position of the next record. */
+    /** Returns the position of the next record in the segment, packed by {@link GroupIndex#place}. */
     long place() {
         return GroupIndex.place(imageOffset + batchAt, image.position() - batchAt);
     }
@@ -150,7 +147,7 @@ final class BatchWriter {
         }
     }
 
-    /** Copies a batch of another segment, with a header of this one. */
+    /** Copies a batch from another segment into this one, with a new header. */
     void carry(Batch batch, ByteBuffer payload) {
         open(batch.flags() | Batch.CARRIED);
         reserve(payload.remaining());
@@ -168,7 +165,7 @@ final class BatchWriter {
         }
     }
 
-    /** Closes the batch and writes what was not written yet; nothing of it is durable. */
+    /** Closes the current batch and writes the buffer to the file, without an fsync. */
     void flush() {
         closeBatch();
         if (image.position() > 0) {
@@ -180,7 +177,7 @@ final class BatchWriter {
         }
     }
 
-    /** Forces the segment; everything flushed is durable afterwards. */
+    /** Fsyncs the segment, which makes all flushed batches durable. */
     void force() {
         file.force();
         durableSeq = batchSeq;

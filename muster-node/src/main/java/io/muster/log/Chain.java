@@ -15,12 +15,12 @@ final class Chain {
         this.segments = new ArrayList<>(segments);
     }
 
-    /** Number of the oldest segment. */
+    /** Returns the number of the oldest segment. */
     int first() {
         return first;
     }
 
-    /** Number of the active segment. */
+    /** Returns the number of the active segment. */
     int last() {
         return first + segments.size() - 1;
     }
@@ -33,7 +33,7 @@ final class Chain {
         segments.add(next);
     }
 
-    /** Bytes of the files from a segment up to the active one, which does not count. */
+    /** Returns the total size of the segments from number {@code from} up to, but excluding, the active one. */
     long bytesBeforeActive(int from) {
         long bytes = 0;
         for (int number = from; number < last(); number++) {
@@ -42,7 +42,7 @@ final class Chain {
         return bytes;
     }
 
-    /** Takes the segments before a number out of the log. */
+    /** Removes and returns the segments whose number is lower than the given one. */
     List<Segment> dropBefore(int number) {
         List<Segment> old = segments.subList(0, number - first);
         List<Segment> dropped = List.copyOf(old);

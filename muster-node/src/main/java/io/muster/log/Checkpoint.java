@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param parts the payloads, in the layout documented at {@link LocalRecord}
  */
 record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
-    /** Copies the list. */
     Checkpoint {
         parts = List.copyOf(parts);
     }
 
-    /** Number of its last batch. */
+    /** Returns the sequence number of the checkpoint's last batch. */
     long lastBatch() {
         return firstBatch + parts.size() - 1;
     }
@@ -47,7 +46,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         }
 
         /**
-         * Adds the next batch after the link.
+         * Adds the next batch of the segment. The caller skips the LINK batch with which a segment begins.
          *
          * @return false if the batch is not allowed at this position
          */

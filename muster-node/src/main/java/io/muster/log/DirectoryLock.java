@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class DirectoryLock implements AutoCloseable {
     static final String NAME = "node.lock";
-    /** Directories that this process has locked. Shared by all nodes in it, as the locks of the system are. */
+    /** The directories that this process has locked. The set is static because file locks belong to the process. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
     /** Descriptors whose closing would release the lock of another class loader in this process. */
     private static final Set<FileChannel> NEVER_CLOSED = ConcurrentHashMap.newKeySet();
@@ -60,7 +60,8 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Locks a directory against nodes without changing it, because it may be a read-only copy.
+     * Takes a shared lock that keeps nodes from starting in a directory. It writes nothing, so it works on a read-only
+     * copy.
      *
      * @return empty if no node has ever run there
      * @throws LogFailedException if a node runs there, or on an I/O error
@@ -121,11 +122,7 @@ public final class DirectoryLock implements AutoCloseable {
                 null);
     }
 
-    /**
-     * Whether the lock is held.
-     *
-     * @return false after {@link #close}
-     */
+    /** Returns whether the lock is still held. */
     public boolean held() {
         return lock.isValid();
     }

@@ -20,7 +20,7 @@ final class EntryReader {
     private LogDevice.@Nullable File cold;
     private int coldSegment = -1;
 
-    // The position of the cursor.
+    // The segment that is being read. The following fields give the position within it.
     private Segment segment;
     private int batchOffset;
     private int recordOffset;
@@ -128,7 +128,9 @@ final class EntryReader {
         return segment;
     }
 
-    /** Closes a segment that is about to leave the log. */
+    /**
+     * Closes the cached segment file if its number is below {@code before}, because such segments are being removed.
+     */
     void leave(int before) {
         if (coldSegment < before) {
             close();

@@ -22,7 +22,7 @@ final class FailureLatch {
         }
     }
 
-    /** Records a failure; returns the one to throw, which is the first one. */
+    /** Records a failure unless there is an earlier one, and returns the first failure for the caller to throw. */
     LogFailedException trip(String file, long offset, String what, Throwable cause) {
         LogFailedException failure = new LogFailedException(file, offset, what, cause);
         LogFailedException earlier = first.compareAndExchange(null, failure);

@@ -38,9 +38,13 @@ public final class FileDevice implements LogDevice {
     private static final Pattern FULL = Pattern.compile(
             "No space left on device|disk quota exceeded|not enough space on the disk", Pattern.CASE_INSENSITIVE);
     private static final int FILL = 1 << 20;
-    /** A new file is synced in steps, because the log's own syncs wait for all that the disk is writing. */
+    /**
+     * The number of zero bytes written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs.
+     */
     private static final int FILL_SYNC = 4 * FILL;
-    /** Shared, so that creating a segment cannot run out of direct memory. */
+    /**
+     * The zeros that fill new files. The buffer is shared so that creating a segment cannot run out of direct memory.
+     */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL).asReadOnlyBuffer();
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -71,7 +75,8 @@ public final class FileDevice implements LogDevice {
     }
 
     /**
-     * Switches this device to serving a running node. From now on it waits for a file descriptor where a start fails.
+     * Switches this device from startup to normal operation. If the process runs out of file descriptors, opening a
+     * file now waits instead of failing.
      *
      * @return a check, to be run periodically by one thread. It throws {@link LogFailedException} if another program
      *     has deleted, moved or replaced a file in use; the device then rejects all access by name.
@@ -94,7 +99,9 @@ public final class FileDevice implements LogDevice {
         };
     }
 
-    /** An interrupt closes a file channel, so each operation clears the caller's flag first and sets it again here. */
+    /**
+     * Restores the thread's interrupt flag. File operations clear it first, because an interrupt closes a file channel.
+     */
     static void restoreInterrupt(boolean interrupted) {
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -157,7 +164,7 @@ public final class FileDevice implements LogDevice {
         return isFull(path, reason) ? new NoSpaceException(text, e) : new UncheckedIOException(text, e);
     }
 
-    /** Recognizes the English messages of Linux, macOS and Windows, and otherwise checks the free space. */
+    /** Returns whether an I/O error means a full disk, judging by its English message or else by the free space. */
     private static boolean isFull(Path path, String reason) {
         if (FULL.matcher(reason).find()) {
             return true;
@@ -183,7 +190,7 @@ public final class FileDevice implements LogDevice {
     private Path realDirectory(String name) throws IOException {
         String loss = watch.loss();
         if (loss != null) {
-            // What is at this path now may be a backup, which must stay as it is.
+            // The path may now hold a restored backup, which must not be modified.
             throw new IOException(loss);
         }
         Path path = name.isEmpty() ? directory : path(name);
@@ -246,7 +253,7 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Checks the free space first, because filling the disk would also affect other programs. */
+    /** Throws if a new file would not fit, so that the attempt does not fill a disk that other programs share. */
     private static void demandRoom(Path path, Path parent, long size) throws IOException {
         long usable = room(parent);
         if (usable < size) {

@@ -26,7 +26,7 @@ final class FileOpener {
 
     private FileOpener() {}
 
-    /** Repeats an attempt during a shortage. After {@code patience}, throws the last failure. */
+    /** Opens a file, retrying until the timeout while file descriptors or kernel memory are exhausted. */
     static <T> T open(Duration patience, Attempt<T> attempt) throws IOException {
         long deadline = System.nanoTime() + patience.toNanos();
         boolean warned = false;

@@ -38,7 +38,7 @@ final class FileWatch {
         }
     }
 
-    /** Watches the identity of a file until {@link #closed}. */
+    /** Watches an open file for replacement by another file of the same name, until {@link #closed} is called. */
     void opened(Object handle, Path path) {
         add(path);
         try {
@@ -47,7 +47,7 @@ final class FileWatch {
                 open.put(handle, new Opened(path, key));
             }
         } catch (IOException e) {
-            // The check of its name remains.
+            // The file is still checked for existence.
         }
     }
 
@@ -62,13 +62,16 @@ final class FileWatch {
         removals++;
     }
 
-    /** Returns what was lost, or null if no check has found a loss. */
+    /** Returns a description of a file that was found deleted, moved or replaced, or null if there is none. */
     @Nullable
     String loss() {
         return loss;
     }
 
-    /** Checks all open files and the next of the others. Returns what was lost, or null. */
+    /**
+     * Checks all open files and the next batch of the other watched files. Returns a description of a file that was
+     * deleted, moved or replaced, or null.
+     */
     @Nullable
     String check() {
         for (Map.Entry<Object, Opened> each : open.entrySet()) {

@@ -39,13 +39,15 @@ final class Footer {
     private static final int VERSION = 1;
     private static final int CRC_FROM = 8;
 
-    /** Receives the stretches in the order in which they start. */
+    /** Receives each run of consecutive entries that a footer lists, in file order. */
     interface Stretches {
-        /** Receives a run of entries, with the packed position of the first. */
+        /**
+         * Receives a run of consecutive entries of one group and term; {@code place} is the file position of the first.
+         */
         void stretch(int group, long index, int count, long term, long place);
     }
 
-    /** Receives the records. */
+    /** Receives the configuration and hard-state records that a footer holds. */
     interface Records {
         /** Receives the position of an intact record. */
         void record(ByteBuffer source, int at);
@@ -68,7 +70,7 @@ final class Footer {
         footer.putInt(4, RecordFormat.crc(footer, CRC_FROM, footer.limit() - CRC_FROM));
     }
 
-    /** Whether a footer of this segment begins with these bytes, intact or not. */
+    /** Returns whether the bytes start like a footer of this segment. The checksum is not verified. */
     static boolean begins(ByteBuffer source, int at, SegmentHeader segment) {
         return source.getInt(at) == MAGIC
                 && source.getLong(at + 8) == segment.salt()
@@ -120,7 +122,7 @@ final class Footer {
         return at == bytes.limit();
     }
 
-    /** Returns whether no group has an entry here after the given index. */
+    /** Returns whether every entry in the segment is at or below the index that the function gives for its group. */
     boolean endsWithin(IntToLongFunction lastOfGroup) {
         for (int at = HEADER; at < HEADER + stretches * STRETCH; at += STRETCH) {
             long last = bytes.getLong(at + 8) + bytes.getInt(at + 4) - 1;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a segment's {@link Footer} batch by batch, within the space reserved for it. */
 final class FooterBuilder {
-    /** A group's last stretch, which may still grow. */
+    /** A group's latest run of consecutive entries, which the next entry may extend. */
     private static final class Open {
         int at;
         long next = -1;
@@ -62,7 +62,7 @@ final class FooterBuilder {
         return -1;
     }
 
-    /** Reserves bytes. After one failure, all later calls fail too. */
+    /** Reserves space in the footer, and returns false if it is full. After one failure, all later calls fail too. */
     private boolean take(int bytes) {
         left = left < bytes ? -1 : left - bytes;
         return left >= 0;

@@ -9,7 +9,8 @@ import java.util.Arrays;
  * {@link #ENTRIES_BETWEEN} entries or about {@link #BYTES_BETWEEN} bytes.
  */
 final class GroupIndex {
-    // Footers store points too, so changing these distances needs a new footer version.
+    // The maximum number of entries between two indexed positions. Segment footers depend on it and on {@link
+    // #BYTES_BETWEEN}, so changing either requires a new footer version.
     private static final int ENTRIES_BETWEEN = 64;
     private static final int BYTES_BETWEEN = 16 << 10;
 
@@ -25,12 +26,12 @@ final class GroupIndex {
         return (long) batchOffset << 32 | recordOffset;
     }
 
-    /** Offset in the file of the batch. */
+    /** Returns the file offset of the batch in a packed record position. */
     static int batchOffset(long place) {
         return (int) (place >>> 32);
     }
 
-    /** Offset of the record from the start of its batch. */
+    /** Returns the record's offset within its batch, from a packed record position. */
     static int recordOffset(long place) {
         return (int) place;
     }
@@ -56,22 +57,24 @@ final class GroupIndex {
         return segments[last] != segment || far(index - indexes[last], fileOffset(place) - fileOffset(places[last]));
     }
 
-    /** Returns whether an entry at this distance from the last point needs a point of its own. */
+    /** Returns whether an entry is so far from the last indexed entry that its position must be indexed too. */
     static boolean far(long entries, long bytes) {
         return entries >= ENTRIES_BETWEEN || bytes >= BYTES_BETWEEN;
     }
 
-    /** Offset in the file of a record. */
+    /** Converts a packed record position to a file offset. */
     static long fileOffset(long place) {
         return (long) batchOffset(place) + recordOffset(place);
     }
 
-    /** Forces a point for the next entry, because it does not directly follow the last one. */
+    /**
+     * Ensures that the next entry's position is indexed, because that entry does not directly follow the previous one.
+     */
     void interrupt() {
         broken = true;
     }
 
-    /** Forgets everything from an index on. */
+    /** Removes the indexed positions of the entries from the given log index onward. */
     void truncate(long from) {
         while (count > 0 && indexes[count - 1] >= from) {
             count--;
@@ -79,7 +82,10 @@ final class GroupIndex {
         broken = true;
     }
 
-    /** Removes the points that only lead to entries before the new first index, or all if the log is empty. */
+    /**
+     * Removes the positions that are needed only for entries before {@code first}, or all positions if the log is
+     * empty.
+     */
     void startAt(long first, boolean empty) {
         int gone = empty ? count : Math.max(0, pointOf(first));
         if (gone > 0) {
@@ -91,13 +97,15 @@ final class GroupIndex {
         broken |= empty;
     }
 
-    /** The last point at or below an index that the log holds. */
+    /** Returns the array slot of the last indexed entry at or before the given log index. */
     int pointOf(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);
         return found >= 0 ? found : -found - 2;
     }
 
-    /** First index that belongs to the point after this one. */
+    /**
+     * Returns the log index of the next indexed entry after the given slot, or {@code Long.MAX_VALUE} if there is none.
+     */
     long endOf(int point) {
         return point + 1 < count ? indexes[point + 1] : Long.MAX_VALUE;
     }

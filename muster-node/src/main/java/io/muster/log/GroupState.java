@@ -17,7 +17,7 @@ import java.util.List;
  */
 public final class GroupState {
     private final TermRuns terms = new TermRuns();
-    // Configuration entries stay in memory, because a replica needs them at its start and does not know their indexes.
+    // The configuration entries in the log, kept in memory because a starting replica needs them.
     private final List<Entry> configs = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
 
@@ -119,10 +119,11 @@ public final class GroupState {
     }
 
     /**
-     * Adds consecutive entries of one term from before the checkpoint. They arrive in write order, so the last one at
-     * an index wins. Entries that do not continue those found so far were later truncated or compacted.
+     * Adds consecutive entries of one term that recovery has read before the newest checkpoint. Later entries replace
+     * earlier ones at the same index. Entries that do not continue the log are ignored, because they were later
+     * truncated or compacted.
      *
-     * @return the index of the first entry that is live as far as is known, or 0
+     * @return the index of the first added entry, or 0 if all were ignored
      */
     long found(long index, int count, long term) {
         long first = Math.max(index, terms.base().index() + 1);
@@ -136,7 +137,7 @@ public final class GroupState {
         return first;
     }
 
-    /** Adds a configuration among the entries found last, unless it was replaced or compacted. */
+    /** Adds a configuration entry that recovery has read, unless it was replaced or compacted. */
     void foundConfig(Entry config) {
         boolean counts = config.index() > terms.base().index() && terms.termAt(config.index()) == config.term();
         boolean known = !configs.isEmpty() && configs.getLast().index() >= config.index();
@@ -146,9 +147,8 @@ public final class GroupState {
     }
 
     /**
-     * Ends the entries from before the checkpoint at the last one that the checkpoint includes.
-     *
-     * @return whether none is missing
+     * Truncates the recovered entries after {@code last}, the end of the log according to the checkpoint. Returns
+     * whether the log now ends with exactly that entry.
      */
     boolean endsAt(EntryId last) {
         cut(last.index() + 1);

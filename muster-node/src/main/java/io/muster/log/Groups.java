@@ -38,7 +38,10 @@ final class Groups {
             index.truncate(from);
         }
 
-        /** Adds entries from before the checkpoint, given the position of the first. Returns false if none is live. */
+        /**
+         * Adds and indexes entries that recovery has read before the newest checkpoint. Returns false if all are
+         * obsolete.
+         */
         boolean found(long entry, int count, long term, int segment, long place) {
             long last = state.terms().lastIndex();
             long first = state.found(entry, count, term);
@@ -55,7 +58,7 @@ final class Groups {
             return true;
         }
 
-        /** Last index that is known to be committed. */
+        /** Returns the highest index that is known to be committed. */
         long settled() {
             return Math.max(state.hardState().commit(), state.terms().base().index());
         }
@@ -69,7 +72,9 @@ final class Groups {
             return state.terms().lastIndex() == state.terms().base().index();
         }
 
-        /** Number of the oldest segment with an entry of this group; {@code none} if it has no entry. */
+        /**
+         * Returns the number of the oldest segment with an entry of this group, or {@code none} if it has no entries.
+         */
         int oldestSegment(int none) {
             long base = state.terms().base().index();
             return isEmpty() ? none : index.segmentOf(index.pointOf(base + 1));
@@ -83,7 +88,7 @@ final class Groups {
     /** Creates the state of an empty log. */
     Groups() {}
 
-    /** The groups of a checkpoint, without their entries: {@link Group#found} adds them. */
+    /** Restores the groups of a checkpoint without their entries, which recovery adds afterwards. */
     Groups(List<ByteBuffer> checkpoint) {
         eachState(checkpoint, (part, at) -> {
             HardState hard = new HardState(part.getLong(at + 8), part.getLong(at + 16), part.getLong(at + 24));
@@ -110,9 +115,8 @@ final class Groups {
     }
 
     /**
-     * Ends the recovery of the entries from before the checkpoint.
-     *
-     * @return a description of the groups that lack entries of the checkpoint; empty if there is none
+     * Truncates each recovered group to its last entry according to the checkpoint. Returns a description of the first
+     * group with missing entries, or an empty string.
      */
     String lacking(List<ByteBuffer> checkpoint) {
         StringBuilder text = new StringBuilder();
@@ -142,7 +146,7 @@ final class Groups {
         return found;
     }
 
-    /** Forgets a group, whatever it holds. */
+    /** Removes a group with its hard state and entries. */
     void drop(int id) {
         groups.remove(id);
         last = null;
@@ -168,7 +172,7 @@ final class Groups {
         return bases;
     }
 
-    /** Number of the oldest segment with an entry of any group; {@code none} if there is no entry. */
+    /** Returns the number of the oldest segment with an entry of any group, or {@code none} if there are no entries. */
     int oldestSegment(int none) {
         int oldest = none;
         for (Group group : groups.values()) {
@@ -178,8 +182,8 @@ final class Groups {
     }
 
     /**
-     * The states of all groups as payloads of CHECKPOINT records, at least one. They depend on nothing but the records
-     * before them, so that recovery can compare what it rebuilt with what was written.
+     * Encodes the states of all groups as the payloads of one or more CHECKPOINT records. The bytes depend only on the
+     * preceding records, so recovery can compare them with the state that it has rebuilt.
      */
     List<ByteBuffer> checkpoint() {
         int parts = Math.max(1, (groups.size() + LocalRecord.STATES_MAX - 1) / LocalRecord.STATES_MAX);

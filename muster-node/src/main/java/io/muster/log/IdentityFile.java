@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class IdentityFile {
-    /** Name below the data directory. */
+    /** The file name, relative to the data directory. */
     public static final String NAME = "node.id";
 
     private static final String NEW = "node.id.tmp";
@@ -61,14 +61,9 @@ public final class IdentityFile {
     }
 
     /**
-     * Opens the identity of a data directory, or makes one if the directory is new.
+     * Opens the identity file of a data directory, or creates it if the directory is new.
      *
-     * @param device the data directory
-     * @param owner the node that opens it
-     * @param blockBytes alignment of batches of a new directory; must equal that of an old one
-     * @param random source of the incarnation and the log id
-     * @param clock time of creation
-     * @return the open identity
+     * @param blockBytes the block size of the log, which must match that of an existing directory
      * @throws LogFailedException if the directory belongs to another node, or has a log without a readable identity.
      *     This node may then have voted, and must not start as a new one
      */
@@ -92,12 +87,7 @@ public final class IdentityFile {
         }
     }
 
-    /**
-     * Reads the identity of a data directory without checking its owner.
-     *
-     * @param device the data directory
-     * @return empty if it has no identity that can be read
-     */
+    /** Reads the identity of a data directory without checking its owner. Returns empty if it is missing or damaged. */
     public static Optional<LogIdentity> peek(LogDevice device) {
         try {
             return device.exists(NAME) ? read(device).map(IdentityFile::identity) : Optional.empty();
@@ -106,7 +96,10 @@ public final class IdentityFile {
         }
     }
 
-    /** Returns the offsets of the damaged slots. A crash during an update damages one, and the other then applies. */
+    /**
+     * Returns the offsets of the damaged copies among the two that the file holds. A crash during an update can damage
+     * one.
+     */
     static List<Long> damagedSlots(LogDevice device) {
         ByteBuffer bytes = slots(device);
         return LongStream.of(0, SLOT)
@@ -285,7 +278,10 @@ public final class IdentityFile {
         }
     }
 
-    /** A node without a configured id uses its host name, which changes with each new container. */
+    /**
+     * Returns the remedy for a directory that belongs to another node. The cause may be a new container, because the
+     * node id defaults to the host name.
+     */
     private static String advice(LogOwner found, LogOwner wanted) {
         String other = "use another directory";
         return found.nodeId().equals(wanted.nodeId())
@@ -299,20 +295,20 @@ public final class IdentityFile {
         return identity;
     }
 
-    /** Notes, durably, that a run may write from now on. */
+    /** Durably clears the clean-shutdown flag. This must precede any write to the log. */
     void runStarts() {
         if (identity.cleanStop()) {
             update(false, identity.cleanBatchSeq(), identity.successor());
         }
     }
 
-    /** Notes, durably, that the run ended and that everything up to a batch is durable. */
+    /** Durably records a clean shutdown, with the sequence number of the last log batch. */
     void runEnded(long lastBatchSeq) {
         update(true, lastBatchSeq, identity.successor());
     }
 
     /**
-     * Records, durably and in both slots, that the data now belongs to another cluster.
+     * Durably records in both copies of the identity that forced recovery has moved the data to a new cluster.
      *
      * @throws UncheckedIOException on an I/O error, after which the outcome is unknown
      */
@@ -337,8 +333,8 @@ public final class IdentityFile {
     }
 
     /**
-     * Writes the successor again, because the run that recorded it may have ended before or during its fsync. A power
-     * loss could then restore the old cluster, or tear the other slot, which differs in several sectors.
+     * Rewrites and fsyncs the current copy if it records a forced recovery. The process that wrote it may have died
+     * before its fsync, so a power loss could still restore the old cluster id or leave both copies torn.
      */
     private void confirmSuccessor() {
         if (identity.successor() != null) {

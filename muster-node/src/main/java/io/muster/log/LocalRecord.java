@@ -39,11 +39,11 @@ final class LocalRecord {
     static final int COMPACT_BYTES = RecordFormat.HEADER;
     static final int DROP_BYTES = RecordFormat.HEADER;
     static final int LINK_BYTES = RecordFormat.HEADER + 48;
-    /** Bytes of one state in a checkpoint. */
+    /** The size in bytes of one group's state in a checkpoint. */
     static final int STATE_BYTES = 72;
-    /** Bytes before the states of a checkpoint. */
+    /** The size in bytes of the header that precedes the group states in a checkpoint record. */
     static final int PART_BYTES = 16;
-    /** Most states in one checkpoint record. */
+    /** The maximum number of group states in one checkpoint record. */
     static final int STATES_MAX = 4096;
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -96,7 +96,7 @@ final class LocalRecord {
         };
     }
 
-    /** Length that a record of a type must have; -1 if any length is right. */
+    /** Returns the fixed length of records of a type, or -1 if their length varies. */
     static int lengthOf(int type) {
         return switch (type) {
             case HARDSTATE -> HARDSTATE_BYTES;

@@ -22,38 +22,26 @@ import org.jspecify.annotations.Nullable;
 public final class LogCheck {
     /** The severity of a finding. */
     public enum Meaning {
-        /** The next start repairs it. */
+        /** No data is lost, and the node handles the problem at its next start. */
         HARMLESS,
-        /** Something that was durable is damaged or gone. */
+        /** Durable data is damaged or missing. */
         LOST,
         /** A file belongs to another node or a newer version, or cannot be read. */
         BLOCKED
     }
 
-    /**
-     * A problem found in the data directory.
-     *
-     * @param meaning the severity
-     * @param file name below the data directory
-     * @param offset where in the file it begins
-     * @param what what was found there
-     */
+    /** A problem at an offset in a file, whose name is relative to the data directory. */
     public record Finding(Meaning meaning, String file, long offset, String what) {}
 
     /**
-     * A record as stored in a segment.
+     * The location and header fields of a log record.
      *
-     * @param file name below the data directory
-     * @param offset its position in the file
-     * @param group number of its group
-     * @param kind name of its type
-     * @param term its term
-     * @param index its index
-     * @param bytes size of its content
+     * @param file the segment's file name, relative to the data directory
+     * @param bytes the size of the payload
      */
     public record Entry(String file, long offset, int group, String kind, long term, long index, int bytes) {}
 
-    /** A disk can be damaged in millions of places, and a longer report would not help. */
+    /** The maximum number of reported problems, since a disk can be damaged in millions of places. */
     private static final int FINDINGS_MAX = 1000;
 
     private final LogDevice device;
@@ -62,20 +50,12 @@ public final class LogCheck {
     private @Nullable LogIdentity identity;
     private @Nullable UUID cluster;
 
-    /**
-     * Creates a check.
-     *
-     * @param device a data directory that is locked against nodes
-     */
+    /** Creates a check of a data directory, which the caller must have locked. */
     public LogCheck(LogDevice device) {
         this.device = device;
     }
 
-    /**
-     * Reads identity and log.
-     *
-     * @return what is wrong with them, the first thousand findings; empty if a node can start from them
-     */
+    /** Verifies the identity file and the log, and returns the problems found, at most 1,000. */
     public List<Finding> run() {
         if (!device.exists(IdentityFile.NAME) && SegmentFiles.names(device).isEmpty()) {
             return List.of(); // no node has ever run here, or its data were wiped
@@ -91,11 +71,7 @@ public final class LogCheck {
         return List.copyOf(findings);
     }
 
-    /**
-     * The cluster that the data belong to, after {@link #run}.
-     *
-     * @return empty if nothing that can be read names it
-     */
+    /** Returns the cluster id that {@link #run} found, or empty if no readable file contains it. */
     public Optional<UUID> cluster() {
         return Optional.ofNullable(cluster);
     }
@@ -119,7 +95,7 @@ public final class LogCheck {
         dumpPayloads(device, (entry, payload) -> each.accept(entry));
     }
 
-    /** Shows the records like {@link #dump}, each with a payload that is valid during the call. */
+    /** Like {@link #dump}, but also passes each record's payload, which is valid only during the callback. */
     public static void dumpPayloads(LogDevice device, BiConsumer<? super Entry, ByteBuffer> each) {
         LogWalk.Visitor records = new LogWalk.Visitor() {
             @Override

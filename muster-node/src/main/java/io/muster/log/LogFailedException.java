@@ -32,7 +32,7 @@ public final class LogFailedException extends RuntimeException {
         this.full = cause instanceof NoSpaceException;
     }
 
-    /** The message of a denied access is only the path, so an IOException needs its class name too. */
+    /** Describes a cause. An IOException includes its class name, because its message may be only a path. */
     private static String said(Throwable cause) {
         return cause instanceof IOException ? cause.toString() : String.valueOf(cause.getMessage());
     }

@@ -28,16 +28,14 @@ public record LogIdentity(
         long cleanBatchSeq,
         @Nullable Successor successor) {
     /**
-     * A cluster created from one node's data after the old cluster lost its majority. The other files keep the original
-     * owner, which is never visible outside the node, so a single write changes the cluster.
+     * The new cluster that forced recovery created from this node's data after the old cluster lost its majority. The
+     * other files keep the original cluster id, so a single write switches clusters.
      *
-     * @param clusterId its id
-     * @param madeAtMillis when it was made
      * @param complete whether the log has been updated too; until then the node must not start
-     * @param givenUp the clusters that the data belonged to before, oldest (the owner's) first
+     * @param givenUp the ids of the clusters that the data belonged to before, oldest first
      */
     public record Successor(UUID clusterId, long madeAtMillis, boolean complete, List<UUID> givenUp) {
-        /** Most clusters that are remembered. */
+        /** The maximum number of former cluster ids that are stored. */
         static final int GIVEN_UP_MAX = 64;
 
         /** Copies the list. */
@@ -45,13 +43,13 @@ public record LogIdentity(
             givenUp = List.copyOf(givenUp);
         }
 
-        /** Returns this successor, marked as recorded in the log. */
+        /** Returns a copy that marks the forced recovery as complete. */
         public Successor completed() {
             return new Successor(clusterId, madeAtMillis, true, givenUp);
         }
     }
 
-    /** Returns a new successor that is not complete yet. */
+    /** Returns the record of a forced recovery into a new cluster, marked as incomplete. */
     public Successor succeededBy(UUID cluster, long nowMillis) {
         List<UUID> givenUp = new ArrayList<>(successor == null ? List.of() : successor.givenUp);
         if (successor == null || successor.complete) {
@@ -63,11 +61,7 @@ public record LogIdentity(
         return new Successor(cluster, nowMillis, false, givenUp);
     }
 
-    /**
-     * The cluster by which others know this node.
-     *
-     * @return that of the owner, or the last complete one that has succeeded it
-     */
+    /** Returns the current cluster id: that of the last completed forced recovery, or else the original one. */
     public UUID clusterId() {
         if (successor == null) {
             return owner.clusterId();

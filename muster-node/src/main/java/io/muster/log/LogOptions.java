@@ -13,11 +13,11 @@ import io.muster.record.RecordFormat;
  *     crash of the process loses nothing, a crash of the machine may lose acknowledged writes of the newest segment
  */
 public record LogOptions(int segmentBytes, int blockBytes, boolean force) {
-    /** Smallest segment: 32 KiB. */
+    /** The minimum segment size, 32 KiB. */
     public static final int SEGMENT_BYTES_MIN = 32 << 10;
-    /** Largest segment: 1 GiB. */
+    /** The maximum segment size, 1 GiB. */
     public static final int SEGMENT_BYTES_MAX = 1 << 30;
-    /** What production uses: 64 MiB, 512 B, forced. */
+    /** The default options: 64 MiB segments, 512-byte blocks, and fsync enabled. */
     public static final LogOptions DEFAULT = new LogOptions(64 << 20, 512, true);
 
     /** Checks sizes and alignment. */
@@ -32,30 +32,22 @@ public record LogOptions(int segmentBytes, int blockBytes, boolean force) {
     }
 
     /**
-     * Largest payload of an entry that always fits into a segment: a quarter of the segment, at most
-     * {@link RecordFormat#PAYLOAD_MAX}. A node checks its own limit against this when it starts.
-     *
-     * @return bytes
+     * Returns the largest entry payload that always fits into a segment: a quarter of the segment, at most {@link
+     * RecordFormat#PAYLOAD_MAX}.
      */
     public int payloadBytesMax() {
         return Math.min(RecordFormat.PAYLOAD_MAX, segmentBytes / 4);
     }
 
     /**
-     * How many groups the log can hold: their states are repeated at the start of each segment and may fill half of it.
-     *
-     * @return number of groups
+     * Returns the maximum number of groups. Each segment begins with the states of all groups, which may fill at most
+     * half of it.
      */
     public int groupsMax() {
         return groupsMax(segmentBytes);
     }
 
-    /**
-     * How many groups a log of such segments can hold.
-     *
-     * @param segmentBytes size of a segment file
-     * @return number of groups
-     */
+    /** Returns the maximum number of groups in a log with the given segment size. */
     public static int groupsMax(long segmentBytes) {
         return (int) (segmentBytes / 2 / 128);
     }

@@ -34,12 +34,12 @@ final class LogRecovery {
     /**
      * The result of recovery.
      *
-     * @param finished the log from its oldest segment to the one before the active
+     * @param finished all segments except the active one, oldest first
      * @param writer positioned behind the last batch, in the active segment
      * @param nextSeq number of the next new segment
      */
     record Recovered(Groups groups, List<Sealer.Finished> finished, BatchWriter writer, long nextSeq) {
-        /** The log from its oldest to its active segment. */
+        /** Returns all segments, from the oldest to the active one. */
         List<Segment> segments() {
             List<Segment> all = new ArrayList<>();
             finished.forEach(each -> all.add(each.segment()));
@@ -103,12 +103,12 @@ final class LogRecovery {
      * The result of a read-only inspection.
      *
      * @param torn name of the segment with an unfinished write at its end, empty if there is none
-     * @param tornAt where that begins
-     * @param illegible segments whose footer is damaged, which costs nothing but time
+     * @param tornAt the offset of the unfinished write
+     * @param illegible the segments with a damaged footer, which only slows down startup
      */
     record Inspected(Groups groups, String torn, int tornAt, List<Segment> illegible) {}
 
-    /** Reads and fails as {@link #run} does, but changes nothing. */
+    /** Validates the log like {@link #run} and throws the same exceptions, but modifies no file. */
     Inspected inspect() {
         List<Segment> found = files.inventory();
         if (found.isEmpty()) {
@@ -190,8 +190,9 @@ final class LogRecovery {
     }
 
     /**
-     * A segment is fsynced at its full size before it is named, so no crash shortens it. Batches behind a cut may have
-     * been acknowledged, unless a clean stop has recorded where the log ends.
+     * Throws if one of the newest segment files was truncated, since the missing bytes may have held acknowledged
+     * writes. A crash cannot shorten a segment, because it is preallocated. The check is skipped after a clean
+     * shutdown, which records the end of the log.
      */
     private void demandFullSize(List<Segment> newest, End end) {
         if (identity.cleanStop()) {
@@ -273,12 +274,12 @@ final class LogRecovery {
      * The state of the pass from the oldest segment to the newest.
      *
      * @param finished collects the segments before the newest one
-     * @param illegible collects those whose footer is damaged, if none is trusted
+     * @param illegible collects the segments with a damaged footer, unless footers are trusted
      * @param trusting whether a footer may replace reading its segment; if false, it must match the segment
      */
     private record Way(List<Sealer.Finished> finished, List<Segment> illegible, boolean trusting) {}
 
-    /** Rebuilds the groups. */
+    /** Replays the segments from oldest to newest to rebuild the state of each group. */
     private Replay replay(List<Segment> found, End end, Way way, Window window) {
         Window glance = new Window(opened.getLast(), GLANCE);
         Deque<ChainLink> chain = chain(found, end.at, glance);
@@ -360,7 +361,9 @@ final class LogRecovery {
         void batch(Batch batch, int offset, ByteBuffer payload);
     }
 
-    /** Reads a segment that another one follows: all of it was durable before the link of that one was written. */
+    /**
+     * Reads all batches of a finished segment. They were durable before the next segment began, so all must be intact.
+     */
     private void readSealed(ChainLink at, Link next, Batches each, Window window) {
         readTo(at, next.prevLastBatchSeq(), each, window).demandEnd(next);
     }

@@ -48,8 +48,8 @@ public interface LogStore extends AutoCloseable {
     void write(List<Write> unit);
 
     /**
-     * Removes a group: {@link #groups} omits it, and its entries no longer retain space. A later write begins it anew,
-     * which happens to placed shards.
+     * Removes a group: {@link #groups} omits it, and its entries no longer retain space. A later write recreates the
+     * group, as when a shard replica moves back to this node.
      *
      * <p>A crash before the next {@link #force} may restore the group, which must then be removed again.
      *

@@ -92,7 +92,7 @@ final class LogWalk {
         return parts;
     }
 
-    /** Returns null for a preallocated segment that is still empty. */
+    /** Reads the LINK record of a segment. Returns null for a preallocated segment that is still empty. */
     private @Nullable Part part(Segment segment, long last) {
         try (LogDevice.File file = device.open(segment.name())) {
             Window window = new Window(file, LINK_AHEAD);

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 public final class MemoryLog implements LogStore {
     private static final class Group {
         private final GroupState state = new GroupState();
-        // The entries after the base, in order.
+        // The entries that have not been compacted, in order.
         private final List<Entry> entries = new ArrayList<>();
 
         /** Returns the list position of an entry that the log holds. */
@@ -47,10 +47,10 @@ public final class MemoryLog implements LogStore {
     private final TreeMap<Integer, Group> groups = new TreeMap<>();
     private volatile LogStats stats = LogStats.ZERO;
     private boolean closed;
-    // False after a write has violated an invariant.
+    // Whether the log is still usable; false after a write has violated an invariant.
     private boolean sound = true;
 
-    /** An empty log. */
+    /** Creates an empty log. */
     public MemoryLog() {}
 
     @Override

@@ -17,7 +17,7 @@ final class Replay {
     private final Checkpoint start;
     private final String missing;
     private final Groups groups;
-    // The newest hard states before the checkpoint, which must match it.
+    // The latest hard state of each group before the checkpoint, for comparison with the checkpoint.
     private final TreeMap<Integer, HardState> hardStates = new TreeMap<>();
     private String file;
     private int segment;
@@ -25,11 +25,11 @@ final class Replay {
     private List<ByteBuffer> expected = List.of();
 
     /**
-     * Begins with the states of a checkpoint.
+     * Creates a replay that starts with the group states of the newest checkpoint.
      *
-     * @param start the newest one
-     * @param in name of its segment
-     * @param missing name of the segment before the oldest one that is there; empty if there never was one
+     * @param in the name of the segment that holds the checkpoint
+     * @param missing the name of the deleted segment before the oldest existing one, or an empty string if there never
+     *     was one
      */
     Replay(Checkpoint start, String in, String missing) {
         this.start = start;
@@ -47,7 +47,7 @@ final class Replay {
         return groups;
     }
 
-    /** The next batches come from this segment, which has this number in the chain. */
+    /** Sets the name and number of the segment from which the following batches are read. */
     void enter(String name, int number) {
         file = name;
         segment = number;
@@ -83,8 +83,8 @@ final class Replay {
     }
 
     /**
-     * Returns whether all entries of a segment are known to be committed. A leader may still count this node's copy of
-     * an uncommitted entry, so the node must read it before reporting it. Entries of removed groups do not matter.
+     * Returns whether all entries of a segment, except those of removed groups, are known to be committed. Only then
+     * may startup skip reading it, because a leader may count an uncommitted entry here toward its quorum.
      */
     boolean settled(Footer footer) {
         return footer.endsWithin(id -> {
@@ -93,7 +93,7 @@ final class Replay {
         });
     }
 
-    /** Adds the entries of a segment from before the checkpoint, from its footer. */
+    /** Indexes the entries of a segment that precedes the checkpoint, using only its footer. */
     void gather(Footer footer) {
         footer.each((id, index, count, term, place) -> {
             Groups.Group group = groups.find(id);

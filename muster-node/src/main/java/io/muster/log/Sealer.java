@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * footer on an intact segment, which startup may have trusted.
  */
 final class Sealer {
-    /** The number of bytes of earlier runs' segments that one call verifies. */
+    /** The maximum number of bytes that one call verifies in a segment that existed at startup. */
     static final int SLICE = 16 << 20;
 
     private static final int READ_AHEAD = 1 << 20;
@@ -71,7 +71,7 @@ final class Sealer {
     }
 
     /**
-     * Continues the verification.
+     * Verifies one newly finished segment and the next slice of a segment that existed at startup, if there are any.
      *
      * @throws LogDamagedException if a segment is damaged, once for each segment
      */
@@ -169,12 +169,14 @@ final class Sealer {
         }
     }
 
-    /** Returns whether a segment's file may have been recycled, or opened by the next run. */
+    /** Returns whether a segment was removed or the log was closed, so that its file may be in use elsewhere. */
     private boolean hasLeft(Segment segment) {
         return closed || segment.seq() < oldest;
     }
 
-    /** Handles damage. Returns true if the segment has left the log meanwhile, so that nothing remains to be read. */
+    /**
+     * Removes the footer of a damaged segment and throws. Returns true instead if the segment is no longer in the log.
+     */
     private boolean wrong(Segment segment, LogDamagedException damage) {
         if (hasLeft(segment)) {
             return true;

@@ -38,8 +38,8 @@ final class SegmentFiles {
     }
 
     /**
-     * Returns a unique temporary name. A power loss may keep a rename and lose earlier changes under the same name,
-     * which would turn an earlier, empty file into the segment.
+     * Returns a unique temporary file name for a segment. With a reused name, a power loss could make the final rename
+     * apply to an earlier, empty file.
      */
     private static String tempOf(SegmentHeader header) {
         return String.format("%s/%016x-%016x.tmp", DIRECTORY, header.segmentSeq(), header.salt());
@@ -49,7 +49,7 @@ final class SegmentFiles {
         return device.open(name);
     }
 
-    /** A header for a new segment, under a salt of its own. */
+    /** Creates the header of a new segment, with a new random salt. */
     SegmentHeader newHeader(long segmentSeq, int bytes) {
         return new SegmentHeader(
                 segmentSeq,
@@ -62,7 +62,7 @@ final class SegmentFiles {
                 bytes / identity.blockBytes());
     }
 
-    /** Makes the zero-filled file of a segment under a temporary name and writes its header; nothing is durable yet. */
+    /** Creates a zero-filled segment file under a temporary name and writes its header, without making it durable. */
     LogDevice.File createTemp(SegmentHeader header) {
         return temp(header, temp -> device.create(temp, header.bytes()));
     }
@@ -115,7 +115,7 @@ final class SegmentFiles {
         }
     }
 
-    /** Forces and closes the temporary file of a segment, gives it its name and makes the name durable. */
+    /** Fsyncs and closes the temporary file of a segment, renames it, and fsyncs the directory. */
     Segment publish(SegmentHeader header, LogDevice.File temp) {
         try (temp) {
             temp.force();
@@ -126,7 +126,7 @@ final class SegmentFiles {
         return new Segment(name, header);
     }
 
-    /** Makes the directory of the log itself durable. */
+    /** Fsyncs the data directory, so that the log subdirectory survives a power loss. */
     void forceParent() {
         device.forceDirectory("");
     }
@@ -175,9 +175,10 @@ final class SegmentFiles {
     }
 
     /**
-     * All segments in the order of their numbers, with checked headers.
+     * Returns all segments in the order of their numbers, after validating their headers.
      *
-     * @throws LogDamagedException if a header is damaged: it was forced before the file got its name
+     * @throws LogDamagedException if a header is damaged. A crash cannot cause this, because headers are fsynced before
+     *     the rename
      * @throws LogFailedException if a file belongs to another log
      */
     List<Segment> inventory() {

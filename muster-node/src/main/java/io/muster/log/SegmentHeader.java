@@ -32,18 +32,18 @@ record SegmentHeader(
         long createdAtMillis,
         int blockBytes,
         int segmentBlocks) {
-    /** Bytes before the first batch. */
+    /** The size of the header area, which is the offset of the first batch. */
     static final int BYTES = 4096;
 
     private static final int COPY = 2048;
-    // A footer may take a 64th of the file, but at least this many bytes.
+    // The minimum number of bytes reserved for the footer, which otherwise gets 1/64 of the file.
     private static final int FOOTER_MIN = 2048;
     private static final int FOOTER_SHARE = 64;
     private static final int LENGTH = 128;
     private static final int CRC_FROM = 12;
     private static final long MAGIC = 0x4D55535452534547L;
 
-    /** Size of the file; at most {@link LogOptions#SEGMENT_BYTES_MAX}. */
+    /** Returns the size of the segment file. */
     int bytes() {
         return blockBytes * segmentBlocks;
     }

@@ -20,7 +20,7 @@ final class SegmentMaker {
         this.header = header;
     }
 
-    /** The segment that a new log begins with. */
+    /** Creates the first segment of a new log, and returns a writer that appends to it. */
     BatchWriter first(List<ByteBuffer> checkpoint) {
         return make(Link.first(header.segmentSeq()), checkpoint, 1L + checkpoint.size(), writer -> {});
     }

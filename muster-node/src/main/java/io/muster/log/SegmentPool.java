@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * segment is created, because the log thread would have to wait for it anyway.
  */
 final class SegmentPool {
-    /** How many old segments wait to be used again; more than these are deleted. */
+    /** The maximum number of obsolete segments that are kept for reuse; any others are deleted. */
     static final int SPARES_MAX = 2;
 
     private final SegmentFiles files;
@@ -70,7 +70,7 @@ final class SegmentPool {
         }
     }
 
-    /** Takes over segments that no durable checkpoint needs. */
+    /** Adds segments that the log no longer needs, to be reused or deleted. */
     void recycle(List<Segment> segments) {
         old.addAll(segments);
     }
@@ -96,7 +96,8 @@ final class SegmentPool {
     }
 
     /**
-     * A failed allocation can be retried. A failed fsync or rename cannot, because the durable state is then unknown.
+     * Creates the next segment, reusing an obsolete file if possible. A failed allocation can be retried. A failed
+     * fsync or rename fails the log, because the state on disk is then unknown.
      */
     private Segment make() {
         SegmentHeader header = files.newHeader(nextSeq, segmentBytes);

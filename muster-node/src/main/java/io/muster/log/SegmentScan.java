@@ -15,7 +15,10 @@ final class SegmentScan {
     private int batchOffset;
     private long claim;
 
-    /** Starts at the first batch, which must have this number and continue this checksum. */
+    /**
+     * Creates a scan whose first batch must have sequence number {@code firstSeq} and name {@code prevCrc} as its
+     * predecessor's checksum.
+     */
     SegmentScan(Segment segment, Window window, long firstSeq, int prevCrc) {
         this.segment = segment;
         this.window = window;
@@ -64,7 +67,7 @@ final class SegmentScan {
     }
 
     /**
-     * Goes to the next batch.
+     * Advances to the next batch.
      *
      * @return its header, or null if there is no valid batch with the expected number
      */
@@ -84,11 +87,9 @@ final class SegmentScan {
     }
 
     /**
-     * Goes to the next batch, which was durable.
+     * Advances to the next batch, which is known to have been durable, and returns its header.
      *
-     * @param otherwise the description of the damage if it is not valid
-     * @return its header
-     * @throws LogDamagedException if it is not valid
+     * @throws LogDamagedException with the given description, if the batch is invalid
      */
     Batch demand(String otherwise) {
         long expected = nextSeq;
@@ -99,7 +100,7 @@ final class SegmentScan {
         return batch;
     }
 
-    /** Throws unless the batch that was read last is the one that the next segment's link names. */
+    /** Checks that the scan has ended at the position and checksum recorded in the next segment's LINK record. */
     void demandEnd(Link next) {
         boolean ends =
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
@@ -132,12 +133,12 @@ final class SegmentScan {
         return null;
     }
 
-    /** Payload of the batch that {@link #next} returned last. */
+    /** Returns the payload of the batch that {@link #next} returned last. */
     ByteBuffer payload(Batch batch) {
         return window.slice(payloadAt, batch.payloadBytes());
     }
 
-    /** Offset of the batch that {@link #next} returned last. */
+    /** Returns the file offset of the batch that {@link #next} returned last. */
     int batchOffset() {
         return batchOffset;
     }
@@ -152,12 +153,15 @@ final class SegmentScan {
         return nextSeq;
     }
 
-    /** Header checksum of the last valid batch. */
+    /** Returns the header checksum of the last valid batch. */
     int lastCrc() {
         return prevCrc;
     }
 
-    /** Highest {@code durableSeq} in the batches seen, and in any valid header in the rest of the file. */
+    /**
+     * Returns the highest batch number that any valid header in the file declares durable, including headers not yet
+     * scanned.
+     */
     long claimToTheEnd() {
         return Math.max(claim, claimFrom(segment, window, offset));
     }
@@ -175,7 +179,7 @@ final class SegmentScan {
         return true;
     }
 
-    /** Highest {@code durableSeq} in any valid header of a file, 0 if there is none. */
+    /** Returns the highest batch number that a valid header from the given offset onward declares durable, or 0. */
     static long claimFrom(Segment segment, Window window, int from) {
         long highest = 0;
         for (int at = from;

@@ -29,7 +29,9 @@ import java.util.random.RandomGenerator;
  * split at a batch boundary, and the old segment is fsynced before the next is started.
  */
 public final class SegmentedLog implements LogStore {
-    /** One part in this many of a segment is reserved for the time when the disk has no space for the next one. */
+    /**
+     * The divisor for the space at the end of a segment that is reserved in case the disk cannot hold another segment.
+     */
     private static final int RESERVE = 4;
 
     private final IdentityFile identity;
@@ -44,9 +46,9 @@ public final class SegmentedLog implements LogStore {
     private final EntryReader reader;
     private LogDevice.File file;
     private boolean closed;
-    // The oldest segment with an entry that the newest checkpoint includes.
+    // The number of the oldest segment that holds a live entry according to the newest checkpoint.
     private int neededFrom;
-    // The position at which a write batch resumes after a full disk.
+    // The number of writes of the current batch that are already encoded. A retry after a full disk resumes there.
     private int writesDone;
     private int entriesDone;
 
@@ -73,15 +75,9 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Opens the log of a data directory, after recovery of what the last run left. From here on that run counts as not
-     * cleanly stopped until {@link #close}.
+     * Recovers and opens the log of a data directory, which the caller must have locked. The directory is marked as not
+     * cleanly shut down until {@link #close}.
      *
-     * @param device the data directory, locked by the caller
-     * @param identity its identity
-     * @param options layout; the block size must be that of the identity
-     * @param random source of the salts of new segments
-     * @param clock time of creation of new segments
-     * @return the log, ready to be written
      * @throws LogDamagedException if acknowledged data is damaged
      * @throws LogFailedException on an I/O error, or if a file belongs to another log or a newer version
      */
@@ -107,12 +103,7 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /**
-     * Returns whether a data directory holds files of this log.
-     *
-     * @param device the data directory
-     * @return false if it has none, or only files of other programs
-     */
+    /** Returns whether a data directory contains log segments. */
     public static boolean existsIn(LogDevice device) {
         return SegmentFiles.any(device);
     }
@@ -169,7 +160,8 @@ public final class SegmentedLog implements LogStore {
         publish();
     }
 
-    // Reserves space before changing the state, because a roll's checkpoint must reflect only earlier records.
+    // Encodes one write and applies it to its group's state. Space is reserved first, because that may start a new
+    // segment, whose checkpoint must not include this write.
     private void encode(Write write) {
         int id = write.group();
         switch (write) {
@@ -290,7 +282,10 @@ public final class SegmentedLog implements LogStore {
         return head + bytes <= SegmentHeader.limit(options.segmentBytes());
     }
 
-    /** Begins the next segment. Everything before it is made durable first: that is what a LINK says. */
+    /**
+     * Starts the next segment. The current one is fsynced first, because recovery assumes that finished segments are
+     * durable.
+     */
     private void roll() {
         writer.flush();
         if (!writer.allDurable()) {
@@ -323,7 +318,10 @@ public final class SegmentedLog implements LogStore {
         neededFrom = groups.oldestSegment(chain.last());
     }
 
-    /** A compaction may have taken the last entry out of some segments: then they need not wait for the next roll. */
+    /**
+     * Writes a checkpoint if old segments no longer hold live entries, so that they can be recycled before the active
+     * segment is full.
+     */
     private void releaseSegments() {
         if (groups.oldestSegment(chain.last()) > Math.max(neededFrom, chain.first())) {
             List<ByteBuffer> states = groups.checkpoint();

@@ -23,11 +23,8 @@ final class Window {
     }
 
     /**
-     * Makes bytes of the file available in {@link #buffer}.
-     *
-     * @param offset offset in the file
-     * @param bytes how many, bounded by the caller
-     * @return where they are in the buffer, or -1 if the file ends before them
+     * Loads a range of the file and returns its index in {@link #buffer}, or -1 if the file is too short. The caller
+     * must bound the length.
      */
     int find(long offset, int bytes) {
         if (offset < start || offset + bytes > start + filled) {
@@ -49,12 +46,12 @@ final class Window {
         buffer.clear();
     }
 
-    /** The bytes; to be read with absolute positions found by {@link #find}. */
+    /** Returns the buffer, to be read at the absolute indexes that {@link #find} returns. */
     ByteBuffer buffer() {
         return buffer;
     }
 
-    /** A view of a range of the buffer. */
+    /** Returns a view of a range of the buffer. */
     ByteBuffer slice(int at, int bytes) {
         return buffer.slice(at, bytes);
     }

@@ -27,7 +27,7 @@ public final class RecordFormat {
     public static final int HEADER = 32;
     /** The maximum payload size: 16 MiB. */
     public static final int PAYLOAD_MAX = 16 << 20;
-    /** The first type that is not a replicated entry. */
+    /** The lowest type code of node-local records. Lower codes are replicated log entries. */
     public static final int LOCAL_TYPES = 0x40;
 
     private RecordFormat() {}

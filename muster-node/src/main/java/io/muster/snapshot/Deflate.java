@@ -10,7 +10,7 @@ import java.util.zip.Inflater;
 public final class Deflate {
     private Deflate() {}
 
-    /** Returns an upper bound of the compressed size of any chunk with a length. */
+    /** Returns an upper bound on the compressed size of a chunk of the given length. */
     public static int bound(int length) {
         return length + length / 4 + 128;
     }
@@ -32,7 +32,7 @@ public final class Deflate {
         }
     }
 
-    /** Fills a buffer from untrusted bytes, and returns false unless they are a chunk of exactly that size. */
+    /** Decompresses untrusted bytes into a buffer. Returns false if they are invalid or do not fill it exactly. */
     public static boolean expand(byte[] packed, ByteBuffer target) {
         Inflater inflater = new Inflater();
         try {

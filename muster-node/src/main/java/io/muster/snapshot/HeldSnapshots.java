@@ -91,7 +91,7 @@ public final class HeldSnapshots {
     /** Held while snapshots are added or deleted, including their fsync, but never while content is transferred. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Newest first. The lists are immutable, and are replaced under the lock. */
+    /** The snapshots of each group, newest first. The lists are immutable, and are replaced under the lock. */
     private final Map<Integer, List<Held>> snapshots = new ConcurrentHashMap<>();
 
     /**
@@ -128,7 +128,7 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Implements {@link SnapshotStore#marks}.
+     * Returns the last entry and members of each intact snapshot of a group, for {@link SnapshotStore#marks}.
      *
      * @param group the group id
      * @return the marks, newest first
@@ -145,7 +145,7 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Implements {@link SnapshotStore#damage}.
+     * Returns the known damage of a group's newest snapshot, for {@link SnapshotStore#damage}.
      *
      * @param group the group id
      * @return the damage of the newest snapshot, if any
@@ -155,7 +155,7 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Implements {@link SnapshotStore#groups}.
+     * Returns the groups that have a snapshot, for {@link SnapshotStore#groups}.
      *
      * @return a copy of the group ids
      */
@@ -164,7 +164,7 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Implements {@link SnapshotStore#check}.
+     * Reads and verifies all snapshots of a group, for {@link SnapshotStore#check}.
      *
      * @param store the store that reads the snapshots
      * @param group the group id
@@ -253,7 +253,8 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Implements {@link SnapshotStore#forget}, except for partial downloads, which this class does not track.
+     * Deletes each snapshot of a group once it has no readers, for {@link SnapshotStore#forget}. The store must delete
+     * partial downloads itself.
      *
      * @param group the group id
      */

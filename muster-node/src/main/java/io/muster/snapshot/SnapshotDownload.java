@@ -42,29 +42,27 @@ public final class SnapshotDownload {
         }
 
         /**
-         * Returns the period over which the speed of a replaceable source is judged: the retry timeout, or the time for
-         * two chunks if that is longer.
+         * Returns how long a source node's speed is measured before a slow one is replaced: the retry timeout, or the
+         * time for two chunks if that is longer.
          */
         public long trialNanos() {
             return Math.max(patienceNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
         }
 
-        /** Returns the least that a source must send in that period: a window, or half the requested rate. */
+        /**
+         * Returns the number of bytes that a source node must send within {@link #trialNanos} to be kept: one window,
+         * or the amount at half the configured rate if that is less.
+         */
         public long trialBytes() {
             return (long) Math.min((double) window * pieceBytes, bytesPerSecond * (trialNanos() / 2e9));
         }
     }
 
-    /**
-     * A chunk request to send.
-     *
-     * @param offset the offset of the chunk
-     * @param bytes the length of the chunk
-     */
+    /** A request for the chunk with the given offset and length. */
     public record Ask(long offset, int bytes) {}
 
     private final Pace pace;
-    /** Chunks that wait for an earlier one. */
+    /** The received chunks that {@link #take} has not returned yet, by offset. */
     private final TreeMap<Long, Payload> arrived = new TreeMap<>();
 
     private @Nullable SnapshotContent content;
@@ -78,7 +76,8 @@ public final class SnapshotDownload {
      * Starts or resumes a download.
      *
      * @param from the number of bytes that are already stored
-     * @param content the content that those bytes belong to, or null to take it from the first response
+     * @param content the length and checksum of the snapshot being resumed, or null to take them from the first
+     *     response
      */
     public SnapshotDownload(Pace pace, long from, @Nullable SnapshotContent content, long nowNanos) {
         this.pace = pace;
@@ -90,7 +89,7 @@ public final class SnapshotDownload {
         this.mayAskAt = nowNanos;
     }
 
-    /** Returns the content that is fetched, or null before the first response. */
+    /** Returns the length and checksum of the snapshot, or null before the first response. */
     public @Nullable SnapshotContent content() {
         return content;
     }
@@ -153,7 +152,8 @@ public final class SnapshotDownload {
     /**
      * Accepts a chunk.
      *
-     * @return false if it belongs to other content than the earlier chunks, so that the download cannot continue
+     * @return false if the chunk belongs to a different snapshot than the earlier ones, so that the download cannot
+     *     continue
      */
     public boolean received(SnapshotContent whole, long offset, Payload piece, long nowNanos) {
         if (content == null && whole.bytes() >= taken) {
@@ -187,7 +187,7 @@ public final class SnapshotDownload {
         return next;
     }
 
-    /** Returns the number of bytes taken, including those of earlier attempts. */
+    /** Returns the number of bytes that {@link #take} has returned, plus the offset at which the download resumed. */
     public long taken() {
         return taken;
     }

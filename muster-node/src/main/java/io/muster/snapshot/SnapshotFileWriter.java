@@ -17,14 +17,14 @@ final class SnapshotFileWriter extends SnapshotWriter {
     private final LogDevice.File file;
     private final SnapshotHeader header;
 
-    /** Where the next compressed chunk begins. */
+    /** The file offset of the next compressed chunk. */
     private long end;
 
     /**
-     * Takes over an open file.
+     * Creates a writer that takes ownership of an open file.
      *
      * @param name its temporary name
-     * @param expected what another node sends; null for the state of this one
+     * @param expected the length and checksum of a downloaded snapshot, or null for a locally created one
      */
     SnapshotFileWriter(
             SnapshotFiles store,

@@ -44,7 +44,7 @@ final class SnapshotFiles implements SnapshotStore {
     private final UUID clusterId;
     private final int chunkBytes;
     private final HeldSnapshots snapshots = new HeldSnapshots(this::delete);
-    /** Names of unfinished downloads. */
+    /** The file name of each group's unfinished download. */
     private final Map<Integer, String> parts = new ConcurrentHashMap<>();
 
     private volatile int compression;
@@ -55,7 +55,7 @@ final class SnapshotFiles implements SnapshotStore {
         this.chunkBytes = chunkBytes;
     }
 
-    /** As {@link SnapshotStore#open}. */
+    /** Opens the snapshots in a data directory, and deletes leftover temporary files. */
     static SnapshotFiles open(LogDevice device, UUID clusterId, int chunkBytes) {
         if (chunkBytes < 1 || chunkBytes > CHUNK_BYTES_MAX) {
             throw new IllegalArgumentException("chunks of " + chunkBytes + " bytes");
@@ -321,7 +321,10 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Deletes an unfinished file, durably: another file of its name must not be taken for it after a power loss. */
+    /**
+     * Deletes an unfinished file and fsyncs the directory, so that a power loss cannot restore it in place of a newer
+     * file with the same name.
+     */
     void discard(String temporary) {
         parts.values().remove(temporary);
         if (device.exists(temporary)) {

@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  * <p>A compressed file has major 2 and minor 1. Each {@code crc | chunk} is then one zlib stream behind its length (4).
  */
 record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes, boolean compressed) {
-    /** Bytes of the checksum before each chunk. */
+    /** The size in bytes of the checksum before each chunk. */
     static final int SUM = Integer.BYTES;
     /** The number of bytes after the last chunk. */
     static final int TRAILER = 24;
@@ -45,12 +45,12 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
     private static final long MAGIC = 0x4D55535452534E50L;
     private static final long END_MAGIC = 0x4D55535452454E44L;
 
-    /** The major and minor version of each kind of file. */
+    /** The format version of an uncompressed file, with the major version in the upper 16 bits. */
     private static final int PLAIN = 0x0001_0000;
 
     private static final int COMPRESSED = 0x0002_0001;
 
-    /** Bytes before the first chunk. */
+    /** Returns the size of the header with its member list, which is the offset of the first chunk. */
     int bytes() {
         return FIXED + mark.members().size();
     }

@@ -19,7 +19,10 @@ public abstract class SnapshotReader extends InputStream {
     private final SnapshotContent content;
     private final int seal;
     private final int chunkBytes;
-    /** A checksum and its chunk. Allocated at the first read, because a start reads few snapshots. */
+    /**
+     * The current chunk, preceded by its checksum. It is allocated lazily, because startup reads only the header of
+     * most snapshots.
+     */
     private byte[] chunk = {};
 
     private long loaded = -1;
@@ -109,7 +112,9 @@ public abstract class SnapshotReader extends InputStream {
         return bytes;
     }
 
-    /** Makes sure that the chunk of this position is in memory, and intact. Returns how much of it follows. */
+    /**
+     * Loads and verifies the chunk at the current position, and returns the number of its bytes that remain to be read.
+     */
     private int load() {
         if (closed) {
             throw new IllegalStateException("the snapshot at " + mark.last() + " was closed");

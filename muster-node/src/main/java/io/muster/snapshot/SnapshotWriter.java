@@ -32,7 +32,7 @@ public abstract class SnapshotWriter extends OutputStream {
     private int filled;
     private long chunks;
     private long length;
-    /** False after the first I/O error, when the stored content is unknown. */
+    /** Whether this writer is still usable; false after an I/O error, when the stored content is unknown. */
     private boolean sound = true;
 
     private boolean closed;
@@ -102,8 +102,8 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * Recovers the next chunk of an earlier download. Call this until it returns false, and then write the remaining
-     * bytes.
+     * Verifies and keeps the next chunk that an interrupted download has stored. Call this method until it returns
+     * false, and then write the remaining bytes.
      *
      * @return false if there is no further intact chunk
      */

@@ -14,7 +14,7 @@ public interface BlobStore extends AutoCloseable {
         String name();
 
         /**
-         * Opens a store, and deletes any that an earlier process has left without {@link BlobStore#closeForReuse}.
+         * Opens a store. The files of an earlier process are deleted unless it called {@link BlobStore#closeForReuse}.
          *
          * @param directory the node's data directory, which is locked
          * @return the store
@@ -32,7 +32,8 @@ public interface BlobStore extends AutoCloseable {
     long put(String group, byte[] value);
 
     /**
-     * Stores a value, unless an earlier process has left it and no call has claimed it yet.
+     * Stores a value, or reuses an identical value that an earlier process stored. Each old value is reused at most
+     * once.
      *
      * @param group the group that it belongs to
      * @param digest a hash that identifies the value
@@ -44,7 +45,7 @@ public interface BlobStore extends AutoCloseable {
     }
 
     /**
-     * Removes the values of an earlier process that have not been claimed.
+     * Removes the values that an earlier process stored and that {@link #putOrClaim} has not reused.
      *
      * @param group their group
      */

@@ -25,7 +25,10 @@ public interface CommandHandler {
             return new byte[0];
         }
 
-        /** Returns only the unused command number 0, so peers see that this handler has none of their commands. */
+        /**
+         * Returns only the unused command number 0, which tells peers that no command is supported. An empty set would
+         * disable their check.
+         */
         @Override
         public Set<Integer> commands() {
             return Set.of(0);
@@ -55,8 +58,8 @@ public interface CommandHandler {
     byte[] apply(byte[] command, ApplyContext context);
 
     /**
-     * Called after each batch of entries, before reads see them and before their callers are answered. Commit here what
-     * {@link #apply} has gathered for a store of your own.
+     * Called after each batch of entries, before reads see them and before their callers are answered. A handler with
+     * an external store can commit the changes that {@link #apply} has buffered here.
      *
      * <p>A batch has at most 1,024 consecutive entries of one term, not all of which are commands. Batches differ
      * between replicas, so this method must not change replicated state. Entries after the last snapshot are applied
@@ -69,9 +72,9 @@ public interface CommandHandler {
     default void batchApplied(long first, long last, long term) {}
 
     /**
-     * Called once, before any other call of the applier, with the end of the log that this node has stored. Entries up
-     * to there may have been applied by an earlier process. The values differ between replicas, so they must not affect
-     * state or results.
+     * Reports the last entry in this node's stored log. Called once, before any other call on the applier thread. An
+     * earlier process may have applied the entries up to that one. The values differ between replicas, so they must not
+     * affect state or results.
      *
      * @param lastIndex the index of the last stored entry, or 0
      * @param lastTerm its term, or 0
@@ -79,7 +82,8 @@ public interface CommandHandler {
     default void opened(long lastIndex, long lastTerm) {}
 
     /**
-     * Tells whether a backup waits for a snapshot of this replica. Called by the applier, also without a change.
+     * Tells this handler whether a backup is waiting for a snapshot of this replica. Called on the applier thread,
+     * possibly with the same value as before.
      *
      * <p>A backup saves all groups as of an instant that follows the first call with true, but takes the snapshots
      * later. A handler that discards saved data because of another group's progress must keep that data meanwhile.
@@ -89,8 +93,8 @@ public interface CommandHandler {
     default void backupPending(boolean pending) {}
 
     /**
-     * Returns the part of a command that a repetition under its idempotency key must have too. A command may carry
-     * more, such as a trace id. This runs during apply, so it must give the same bytes on every replica.
+     * Returns the part of a command that must be equal in a retry with the same idempotency key. It may omit data such
+     * as a trace id. This method runs during apply, so it must give the same bytes on every replica.
      *
      * @param command the encoded command
      * @return the bytes to compare; by default the whole command
@@ -132,8 +136,9 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns whether any build has ever applied a command to this state. A member that lacks such a command cannot
-     * have this state anyway, so the leader no longer withholds the command for it. May be called from any thread.
+     * Returns whether a command with this number has ever been applied to this state. The leader normally rejects
+     * commands that some member's version does not support, but not those already applied, because that member cannot
+     * hold the state anyway. May be called from any thread.
      *
      * @param number the command's number, as returned by {@link #number}
      * @return false if the command was never applied, or the handler does not track this
@@ -215,7 +220,7 @@ public interface CommandHandler {
     }
 
     /**
-     * Shows a command to an administrator. May be called from any thread.
+     * Formats a command as JSON for display to an administrator. May be called from any thread.
      *
      * @param command the encoded command, which this build need not support
      * @return JSON of bounded size without sensitive values; or null to show only what {@link #describe} returns
@@ -225,7 +230,8 @@ public interface CommandHandler {
     }
 
     /**
-     * Shows an excerpt of the state to an administrator. Called like a query, while no command is applied.
+     * Formats an excerpt of the state as JSON for display to an administrator. Called while no command is being
+     * applied.
      *
      * @param prefix selects the members of the result by the beginning of their names
      * @param limit the maximum number of elements of each collection

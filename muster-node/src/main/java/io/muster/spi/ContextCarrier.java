@@ -9,8 +9,8 @@ import java.util.Map;
  */
 public interface ContextCarrier {
     /**
-     * {@return the values of the calling thread, by names that no other carrier uses} All carriers together may return
-     * 2,048 characters.
+     * {@return the calling thread's context values, under keys that no other carrier uses} All carriers together may
+     * return at most 2,048 characters.
      */
     Map<String, String> capture();
 

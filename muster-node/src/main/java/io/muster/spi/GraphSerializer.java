@@ -33,7 +33,7 @@ public interface GraphSerializer {
         Object decode(byte[] bytes);
 
         /**
-         * Computes the number by which replicas compare the field.
+         * Computes the hash that replicas compare to detect a difference in this field.
          *
          * @param root the field's value
          * @return the same number on every JVM for a graph and its decoded copy

@@ -48,7 +48,7 @@ public interface NodeFactory {
     CommandHandler typed(StateMachine<?, ?> machine);
 
     /**
-     * Applies the settings that {@link #typed} depends on.
+     * Applies the codec settings of a configuration. Call it before {@link #typed}, which builds the codecs.
      *
      * @param config the validated configuration
      */
@@ -117,7 +117,7 @@ public interface NodeFactory {
     }
 
     /**
-     * Implements {@link Backup#verify}.
+     * Verifies a backup; this implements {@link Backup#verify}.
      *
      * @param in the backup
      * @return its description
@@ -127,7 +127,7 @@ public interface NodeFactory {
     }
 
     /**
-     * Implements {@link Backup#verify(InputStream, Path)}.
+     * Verifies a backup that may be encrypted; this implements {@link Backup#verify(InputStream, Path)}.
      *
      * @param in the backup
      * @param keyFile the file of keys

@@ -21,15 +21,15 @@ public interface PeerAuthenticator {
     /**
      * Checks the tickets of a peer, or those of this node to learn its own claims.
      *
-     * @param peer the node and what it has shown
+     * @param peer the node and the tickets that it has presented
      * @return the verdict; refusing tickets that were accepted before closes their connections
      * @throws Exception if no decision is possible now
      */
     Verdict authenticate(Peer peer) throws Exception;
 
     /**
-     * Returns what this node shows to its peers, such as a token or the evidence of an attestation. Return equal bytes
-     * until a ticket is renewed. The tickets of all authenticators may have 60 KiB together.
+     * Returns the credentials (tickets) that this node presents to its peers, such as a token or attestation evidence.
+     * Return equal bytes until a ticket is renewed. The tickets of all authenticators are limited to 60 KiB in total.
      *
      * @param nodeId the id of this node
      * @return opaque bytes by name, none by default; {@code muster.auth.jwt.token-file} uses the name {@code jwt}
@@ -40,7 +40,7 @@ public interface PeerAuthenticator {
     }
 
     /**
-     * A node that wants to be connected.
+     * A node to be authenticated, with the credentials that it has presented.
      *
      * @param nodeId its id, which TLS has proven if the nodes use certificates
      * @param tickets copies of its tickets, by name
@@ -52,7 +52,7 @@ public interface PeerAuthenticator {
     sealed interface Verdict {}
 
     /**
-     * Accepts a node.
+     * The verdict that a node may connect.
      *
      * @param expiry when its connections are closed unless it is accepted again; {@link Instant#MAX} for never
      * @param claims what {@link io.muster.MusterNode#claims} returns; they replace earlier claims of the same names
@@ -76,7 +76,7 @@ public interface PeerAuthenticator {
     }
 
     /**
-     * Refuses a node.
+     * The verdict that a node must not connect.
      *
      * @param reason the cause and the remedy, which both nodes log
      */

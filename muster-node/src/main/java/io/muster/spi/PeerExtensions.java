@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerExtensions(
         List<PeerAuthenticator> authenticators, @Nullable PeerDiscovery discovery) {
-    /** No extensions. */
+    /** The value with no authenticators and no custom discovery. */
     public static final PeerExtensions NONE = new PeerExtensions(List.of(), null);
 
     /** Copies the list. */

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Runs a step again and again, never twice at once. This interface is thread-safe. */
+/** Runs a task repeatedly; each run is called a step, and steps never overlap. This interface is thread-safe. */
 public interface Repeater {
     /**
-     * Creates a repeater that keeps one thread until its last step.
+     * Creates a repeater that runs all steps on one dedicated thread.
      *
      * @param host waits between the steps
      * @param threads starts that thread
@@ -20,7 +20,7 @@ public interface Repeater {
     }
 
     /**
-     * Runs the first step. Call this method once.
+     * Starts running a step repeatedly. Call this method once.
      *
      * @param step returns the time until the next step, or empty after the last one; it must not throw
      */

@@ -70,7 +70,7 @@ public interface RunningNode extends AutoCloseable {
     String awaitLeader(String group, Duration timeout);
 
     /**
-     * {@return futures for conditions of a group}
+     * {@return the interface for waiting asynchronously until a group meets a condition, such as having a leader}
      *
      * @param group name of the group
      * @throws IllegalArgumentException if this node has no such group
@@ -120,7 +120,7 @@ public interface RunningNode extends AutoCloseable {
         return Map.of();
     }
 
-    /** Announces a stop; see {@link io.muster.MusterNode#prepareToClose}. */
+    /** Signals that this node is about to shut down; see {@link io.muster.MusterNode#prepareToClose}. */
     default void prepareToClose() {}
 
     /**

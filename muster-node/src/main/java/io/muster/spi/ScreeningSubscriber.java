@@ -7,24 +7,30 @@ import io.muster.Subscriber;
  * Muster's services: both methods run on a node's own threads, and must neither block nor call user code.
  */
 public interface ScreeningSubscriber extends Subscriber {
-    /** What becomes of a notice. */
+    /** The action to take for a notice, which is an object that a command has published during apply. */
     enum Verdict {
-        /** Nothing further. */
+        /** The notice has been handled and is not delivered. */
         DONE,
-        /** It is passed to {@link Subscriber#notice}. */
+        /** The notice is passed to {@link Subscriber#notice}. */
         DELIVER,
-        /** A caller on another node may wait for it, so a leader announces its commit at once. */
+        /**
+         * The leader sends the new commit index at once, because a caller on another node may be waiting for the
+         * notice.
+         */
         ANNOUNCE
     }
 
     /**
-     * {@return what becomes of a notice} The group's lock is not held.
+     * {@return the action to take for an object that a command has published} Called without the group's lock.
      *
      * @param notice the published object
      */
     Verdict screen(Object notice);
 
-    /** {@return whether something waits for a notice; otherwise a follower may apply entries up to a tick later} */
+    /**
+     * {@return whether a caller is waiting for a notice from this group} If none is, a follower may delay applying
+     * committed entries until its next timer tick.
+     */
     default boolean isWaiting() {
         return false;
     }

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
  */
 public interface SystemTasks {
     /**
-     * Runs everything through {@link Host#start}, as the simulator needs.
+     * Returns an implementation that starts every task with {@link Host#start}, so that the simulator controls its
+     * threads.
      *
      * @param host starts the threads
      * @return the tasks of that host
@@ -59,8 +60,9 @@ public interface SystemTasks {
     Repeater repeater(String name);
 
     /**
-     * Makes asynchronous calls or subscriptions whose callbacks run on a platform thread, and must not block. Calls
-     * from the tasks of this interface have such callbacks anyway.
+     * Runs code that starts asynchronous calls or subscriptions, and makes their callbacks run on a platform thread
+     * instead of a virtual one. The callbacks must not block. Tasks started through this interface always behave this
+     * way.
      *
      * @param <T> the result type
      * @param calls runs on the calling thread
@@ -71,8 +73,8 @@ public interface SystemTasks {
     }
 
     /**
-     * Rethrows a failure that must end its thread. Only a simulated crash is one. Code that catches every {@code
-     * Throwable} calls this method first.
+     * Rethrows a failure that must terminate the current thread, which applies only to a simulated crash. Code that
+     * catches every {@code Throwable} calls this method first.
      *
      * @param failure the caught failure
      */

@@ -55,7 +55,10 @@ final class CredentialSource {
         return files;
     }
 
-    /** Creates credentials from the result of {@link #read}. The configuration has checked which keys go together. */
+    /**
+     * Creates credentials from the files that {@link #read} returned. The combination of settings has already been
+     * validated.
+     */
     Credentials parse(Map<String, CredentialFile> files) throws GeneralSecurityException {
         String id = config.node().id();
         char[] password = config.get(SecurityKeys.TLS_PASSWORD).orElse("").toCharArray();

@@ -27,7 +27,7 @@ abstract sealed class Credentials permits SharedSecret, PkiCredentials {
     }
 
     /**
-     * Checks the certificates of a peer. TLS has the peer prove that it holds the key of the first.
+     * Checks that a peer's certificate chain is trusted. TLS itself proves that the peer holds the private key.
      *
      * @param client whether the peer opened the connection
      */

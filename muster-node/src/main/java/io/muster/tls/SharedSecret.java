@@ -43,7 +43,9 @@ final class SharedSecret extends Credentials {
         this.accepted = accepted;
     }
 
-    /** Derives credentials that present the first secret and accept all. */
+    /**
+     * Derives credentials that authenticate this node with the first secret, and accept peers with any of the secrets.
+     */
     static SharedSecret of(List<String> secrets) throws GeneralSecurityException {
         List<KeyPair> pairs = new ArrayList<>();
         for (String secret : secrets) {

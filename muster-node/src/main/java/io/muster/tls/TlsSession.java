@@ -26,7 +26,7 @@ public final class TlsSession {
     private static final int HANDSHAKE_BYTES_MAX = 64 << 10;
     private static final int RECORD_HEADER_BYTES = 5;
     private static final int RECORD_LENGTH_AT = 3;
-    /** Records per socket call, once the peer is authenticated. */
+    /** The number of TLS records that the socket buffers hold once the peer is authenticated. */
     private static final int RECORDS = 4;
 
     private static final int UNSENT_BYTES_MAX = 1 << 20;
@@ -38,15 +38,15 @@ public final class TlsSession {
     private final Runnable whenComputed;
     private final int recordBytes;
     private final ByteBuffer nothing = ByteBuffer.allocate(0);
-    // Bytes wait between position and limit in these two.
+    // The encrypted bytes read from the socket. As in {@code decrypted}, unread bytes lie between position and limit.
     private ByteBuffer received;
     private final ByteBuffer decrypted;
-    // Bytes wait before the position.
+    // The encrypted bytes not yet written to the socket, from index 0 to the position.
     private ByteBuffer unsent;
     private int handshakeBytes;
     private X509Certificate @Nullable [] peer;
-    // Only the owner ends this state, in advance(), so that it never unwraps before the engine has had its turn to
-    // wrap.
+    // Whether the handshake thread is running a delegated task. Only {@link #advance} clears it, so that a pending wrap
+    // always precedes the next unwrap.
     private boolean computing;
     private volatile boolean computed;
     private volatile boolean closed;
@@ -88,7 +88,7 @@ public final class TlsSession {
         }
     }
 
-    /** Returns the first byte of the stream, which the owner has read to recognize TLS. */
+    /** Pushes back the first byte of the stream, which the caller has read to detect TLS. */
     public void unread(byte first) {
         received.clear().put(first).flip();
     }
@@ -98,12 +98,12 @@ public final class TlsSession {
         return peer != null;
     }
 
-    /** Returns whether both sides have announced tickets. */
+    /** Returns whether both sides have agreed through ALPN to exchange authentication tickets. */
     public boolean carriesTickets() {
         return peer != null && TICKETS.equals(engine.getApplicationProtocol());
     }
 
-    /** Returns whether the handshake thread has the engine, so that reading makes no progress. */
+    /** Returns whether the handshake thread is using the TLS engine, in which case reads make no progress. */
     public boolean isComputing() {
         return computing;
     }
@@ -133,7 +133,7 @@ public final class TlsSession {
                 }
             }
         } catch (SSLException | RuntimeException e) {
-            // The engine parses bytes of strangers. Whatever it throws ends this connection, not the node.
+            // The engine parses untrusted bytes, so any exception must end only this connection.
             throw failed(e);
         }
         int bytes = Math.min(target.remaining(), decrypted.remaining());
@@ -179,7 +179,7 @@ public final class TlsSession {
         return true;
     }
 
-    /** Takes the steps of the protocol that need no input. */
+    /** Runs the TLS handshake steps that need no input from the peer. */
     private void advance() throws IOException {
         computing &= !computed;
         while (!computing) {
@@ -217,7 +217,10 @@ public final class TlsSession {
         }
     }
 
-    /** Checks the peer once more: a resumed session skips the trust manager, and credentials may have changed. */
+    /**
+     * Verifies the peer at the end of the handshake. The trust manager does not suffice, because a resumed session
+     * skips it and the credentials may have changed.
+     */
     private void authenticate() throws IOException {
         X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
@@ -280,7 +283,7 @@ public final class TlsSession {
         }
     }
 
-    /** The messages of the protocol itself cannot wait for the socket. */
+    /** Flushes or grows the send buffer so that it can hold a handshake or alert record, which cannot be deferred. */
     private void makeSpace() throws IOException {
         if (unsent.remaining() < recordBytes && !flush()) {
             if (unsent.position() > UNSENT_BYTES_MAX) {
@@ -307,7 +310,9 @@ public final class TlsSession {
         return unsent.position() > 0;
     }
 
-    /** Tries to send the alert that tells the peer the reason. */
+    /**
+     * Converts an exception to a {@link TlsFailure}, and tries to send the TLS alert that tells the peer the reason.
+     */
     private TlsFailure failed(Exception thrown) {
         TlsFailure failure = TlsFailure.of(thrown);
         try {
@@ -321,7 +326,7 @@ public final class TlsSession {
         return failure;
     }
 
-    /** Cancels a computation that has not started. */
+    /** Marks this session as closed, so that a queued handshake task is skipped. */
     public void close() {
         closed = true;
     }

@@ -48,7 +48,7 @@ public final class TransportSecurity {
     private volatile Loaded loaded;
     private volatile boolean tickets;
     private volatile @Nullable String reloadFailure;
-    // The reload thread owns the remaining fields.
+    // Whether the previous reload failed. Only the reload thread uses this field and the next.
     private boolean failedBefore;
     private long warnedAt = System.nanoTime();
 
@@ -107,7 +107,10 @@ public final class TransportSecurity {
         return loaded.credentials;
     }
 
-    /** Makes new sessions announce that this node has tickets. A peer without them ignores that. */
+    /**
+     * Makes new sessions offer the exchange of authentication tickets through ALPN. Peers without tickets ignore the
+     * offer.
+     */
     public void announceTickets() {
         tickets = true;
     }
@@ -167,7 +170,10 @@ public final class TransportSecurity {
         }
     }
 
-    /** Peers with the same CA file would reject a certificate that this node rejects itself. */
+    /**
+     * Checks that a new certificate is valid under its own CA file, because peers with that file would otherwise reject
+     * it.
+     */
     private static void checkReplacement(Credentials next) throws GeneralSecurityException {
         X509Certificate[] chain = next.chain().toArray(X509Certificate[]::new);
         try {
@@ -196,7 +202,7 @@ public final class TransportSecurity {
         return reloadFailure != null;
     }
 
-    /** Returns what an operator should know about the credentials, or null if there is nothing. */
+    /** Returns a warning about an expiring certificate or a failed reload, or null if there is none. */
     public @Nullable String warning() {
         String failure = reloadFailure;
         String expiry = expiryWarning();
@@ -210,7 +216,7 @@ public final class TransportSecurity {
         }
         Instant end = first.getNotAfter().toInstant();
         Duration left = Duration.between(Instant.now(), end);
-        // A short-lived certificate is renewed routinely, and must not warn for its whole life.
+        // A short-lived certificate is renewed routinely, so warn only in the last quarter of its validity.
         Duration quarter =
                 Duration.between(first.getNotBefore().toInstant(), end).dividedBy(4);
         if (left.compareTo(EXPIRY_NOTICE) > 0 || left.compareTo(quarter) > 0) {

@@ -38,7 +38,7 @@ final class Acceptor implements SelectionHandler {
         this.key = channel.register(selector, SelectionKey.OP_ACCEPT, this);
     }
 
-    /** Binds at once, so that a port in use is found at start. */
+    /** Opens and binds the listening socket immediately, so that a port conflict is detected at startup. */
     static ServerSocketChannel bind(String host, int port) {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open();
@@ -108,8 +108,8 @@ final class Acceptor implements SelectionHandler {
     }
 
     /**
-     * Closes the oldest connection without a handshake if a limit is reached. A member needs one round trip, so silent
-     * connections cannot keep it out.
+     * Closes the oldest connection with a pending handshake if there are too many. Members complete the handshake
+     * quickly, so idle clients cannot lock them out.
      */
     private void makeRoom(InetAddress address) {
         LinkBounds bounds = table.config.bounds();

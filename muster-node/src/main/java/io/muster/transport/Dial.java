@@ -21,18 +21,18 @@ final class Dial {
     /** The earliest time of the next attempt, or the deadline of a running lookup. */
     long notBefore;
 
-    /** An attempt waits for its look-up. */
+    /** Whether the current connection attempt is waiting for a DNS lookup. */
     boolean looking;
 
-    /** The running look-up; it may outlive the attempt that started it, but there is never a second one. */
+    /** The running DNS lookup, or null. If it outlasts a connection attempt, the next attempt reuses it. */
     @Nullable
     Lookup<InetAddress> lookup;
 
-    /** The connection, from its connect on. */
+    /** The connection that is open or being opened, or null. */
     @Nullable
     Link link;
 
-    /** Whether this is a probe that has been answered. */
+    /** Whether dialling has stopped, because the address has answered an identity probe or was removed. */
     boolean finished;
 
     Dial(PeerAddress address, int lane) {

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens outbound connections: resolves the host, connects, and backs off with jitter after each failure. */
 final class Dialler {
-    /** A refused connect shows that only the process is missing, so the back-off is divided by this. */
+    /**
+     * The divisor of the maximum back-off after a refused connection, which usually means that the peer is restarting.
+     */
     private static final int SOONER = 4;
 
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
@@ -178,7 +180,7 @@ final class Dialler {
         table.wakeAt(dial.notBefore);
     }
 
-    /** The peer has not answered with TLS, and this node allows that: dials again at once, without TLS. */
+    /** Redials immediately without TLS. Called if TLS is optional and the peer has not answered with it. */
     void fallBack(Dial dial) {
         dial.link = null;
         dial.fallBack();

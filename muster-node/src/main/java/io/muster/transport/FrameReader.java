@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
  * A larger one gets its own buffer once its header is validated and the memory budget allows it.
  */
 final class FrameReader {
-    /** The buffer size for the magic and one handshake frame. It is on the heap, because any client gets one. */
+    /**
+     * The initial buffer size, enough for the magic bytes and one handshake frame. This buffer is on the heap, so that
+     * unauthenticated clients cannot use up direct memory.
+     */
     private static final int FIRST = WireVersion.MAGIC_BYTES + HelloCodec.FRAME_BYTES_MAX;
-    /** Buffer of an established connection. */
+    /** The buffer size of an established connection. */
     private static final int USUAL = 64 << 10;
 
     /** The result of checking the magic bytes. */
@@ -26,9 +29,9 @@ final class FrameReader {
     }
 
     private final MemoryBudget memory;
-    /** Bytes from {@code start} to its position are received and not yet consumed. */
+    /** The receive buffer. The unconsumed bytes lie between {@code start} and its position. */
     private ByteBuffer buffer = ByteBuffer.allocate(FIRST);
-    /** Over the same bytes, with a position and limit of its own. */
+    /** A duplicate of {@code buffer} with an independent position and limit, used to return frames without copying. */
     private ByteBuffer view = buffer.duplicate();
 
     private int start;
@@ -40,22 +43,22 @@ final class FrameReader {
         this.memory = memory;
     }
 
-    /** Returns the buffer for the next read. It has space unless this reader is starved. */
+    /** Returns the buffer for the next socket read. It has free space unless a large frame is waiting for memory. */
     ByteBuffer space() {
         return buffer;
     }
 
-    /** Whether the next frame waits for memory, so that the connection must not be read. */
+    /** Returns whether the next frame is waiting for memory, in which case the connection must not be read. */
     boolean starved() {
         return starved;
     }
 
-    /** Length of the large frame of which a part has arrived, 0 if there is none. */
+    /** Returns the total length of the large frame that is being received, or 0 if there is none. */
     int filling() {
         return large == null ? 0 : large.capacity();
     }
 
-    /** Looks at the first bytes of the connection and consumes them once all are there and right. */
+    /** Checks the magic bytes at the start of the connection, and consumes them once they are complete and correct. */
     Magic magic() {
         int available = Math.min(buffer.position() - start, WireVersion.MAGIC_BYTES);
         for (int i = 0; i < available; i++) {
@@ -83,11 +86,9 @@ final class FrameReader {
     }
 
     /**
-     * The next whole frame.
+     * Returns the next complete frame, or null if more bytes or memory are needed. The buffer is valid until the next
+     * call.
      *
-     * @param limits the limits for its header
-     * @param frameBytesMax longest frame that is allowed now
-     * @return the frame between position and limit, valid until the next call; null if more bytes or memory are needed
      * @throws io.muster.wire.FrameException if the frame is invalid or exceeds the limits
      */
     @Nullable
@@ -102,7 +103,10 @@ final class FrameReader {
         return large == null ? null : fill(large);
     }
 
-    /** The next frame if it fits in the buffer of the connection; otherwise takes memory for it, or waits for more. */
+    /**
+     * Returns the next frame if it is complete in the receive buffer, and otherwise null. For a frame that is too large
+     * for that buffer, tries to allocate a separate one.
+     */
     private @Nullable ByteBuffer small(FrameLimits limits, int frameBytesMax) {
         int available = buffer.position() - start;
         if (available < Integer.BYTES) {
@@ -148,7 +152,7 @@ final class FrameReader {
         return frame.flip();
     }
 
-    /** Compacts the buffer for the rest of a frame. */
+    /** Compacts the buffer to make space for the rest of a frame, and returns null. */
     private @Nullable ByteBuffer incomplete() {
         if (start > 0) {
             buffer.flip().position(start);

@@ -12,16 +12,11 @@ public interface HandshakePolicy {
     /** A policy that sends no data and admits every peer. */
     HandshakePolicy OPEN = new HandshakePolicy() {};
 
-    /**
-     * The reason why a peer is rejected.
-     *
-     * @param reason for counters and for the other side
-     * @param text a message with the values of both sides
-     */
+    /** The reason for rejecting a peer, with a message that gives the conflicting values of both nodes. */
     record Refusal(DisconnectReason reason, String text) {}
 
     /**
-     * Returns this node's data for a hello.
+     * Returns the description of this node to send in a handshake.
      *
      * @param peer the key of the expected peer, or 0
      * @param theirs the peer's hello, or null if it has not arrived yet
@@ -31,17 +26,17 @@ public interface HandshakePolicy {
     }
 
     /**
-     * Decides whether to admit a member that connects or answers.
+     * Decides whether to admit a member on an inbound or outbound connection.
      *
-     * @param theirs its hello
-     * @param present whether another process with its id is connected now, and not silent
-     * @return null to admit it
+     * @param theirs the member's handshake message
+     * @param present whether another process with the same node id is currently connected
+     * @return the reason for rejecting the member, or null to admit it
      */
     default @Nullable Refusal admit(Hello theirs, boolean present) {
         return null;
     }
 
-    /** Reports a probe for this node's identity. Its sender need not be a member. */
+    /** Called when another node, which need not be a member, connects only to ask for this node's identity. */
     default void asked(Hello theirs) {}
 
     /** Reports that a node of the same cluster was rejected, because it is not a known peer. */
@@ -54,6 +49,9 @@ public interface HandshakePolicy {
      */
     default void dismissed(DisconnectReason reason, String text, long peer) {}
 
-    /** Reports that either side has rejected an outbound connection for a lasting reason. It is still retried. */
+    /**
+     * Called when either side rejects an outbound connection for a persistent reason, such as a misconfiguration. The
+     * connection is still retried.
+     */
     default void refused(PeerAddress address, DisconnectReason reason, String text) {}
 }

@@ -11,12 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class HandshakeRules {
     private HandshakeRules() {}
 
-    /**
-     * The reason why a connection is rejected.
-     *
-     * @param reason for counters and for the other side
-     * @param text a message with the values of both sides
-     */
+    /** The reason for rejecting a connection, with a message that gives the conflicting values of both nodes. */
     record Refusal(DisconnectReason reason, String text) {}
 
     /** Checks a hello on the accepting side, and returns null if it passes. Membership is checked later. */
@@ -87,7 +82,10 @@ final class HandshakeRules {
         return identity(me, theirs);
     }
 
-    /** A node with existing data sends its cluster name as typed, and a new node without quotes and comment. */
+    /**
+     * Strips quotes and a trailing comment from a cluster name. Nodes with existing data send the name as it was
+     * configured, while new nodes send it stripped.
+     */
     private static String plain(String clusterName) {
         return clusterName
                 .replaceAll("\\s#.*|[\"'\u201c\u201d\u2018\u2019]", "")

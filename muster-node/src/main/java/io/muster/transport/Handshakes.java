@@ -27,7 +27,7 @@ final class Handshakes {
     private final Consumer<Consumer<Transport.Receiver>> later;
 
     /**
-     * Handshakes of one transport.
+     * Creates the handshake handler of a transport.
      *
      * @param later queues events for the receiver, in order
      */
@@ -69,7 +69,10 @@ final class Handshakes {
                 table.config.policy().info(expects.isEmpty() ? 0 : NodeKey.of(expects), theirs));
     }
 
-    /** A hello, or the answer to ours. */
+    /**
+     * Validates the peer's HELLO or HELLO_OK message, and then rejects the link, completes a probe or establishes the
+     * link.
+     */
     void hello(Link link, FrameKind kind, Hello theirs) {
         Dial dial = link.dial();
         if (kind != (dial == null ? FrameKind.HELLO : FrameKind.HELLO_OK)) {
@@ -150,7 +153,7 @@ final class Handshakes {
         }
     }
 
-    /** An older connection of this lane ends, and after a restart of the peer that of the other lane too. */
+    /** Closes the peer's existing connection on this lane. If the peer has restarted, closes those on both lanes. */
     private static void replaceOlder(Peer peer, Lane lane, boolean anotherLife) {
         for (Lane each : Lane.values()) {
             Link old = peer.link(each);

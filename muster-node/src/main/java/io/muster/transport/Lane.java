@@ -8,9 +8,9 @@ import io.muster.wire.Hello;
  * preserves message order.
  */
 public enum Lane {
-    /** Raft messages. */
+    /** The connection for Raft messages. */
     CONTROL(Hello.CONTROL, FrameKind.Family.MESSAGE),
-    /** Forwarded calls and snapshots. */
+    /** The connection for forwarded calls and snapshots. */
     BULK(Hello.BULK, FrameKind.Family.CALL);
 
     private final int code;
@@ -26,7 +26,7 @@ public enum Lane {
         return code;
     }
 
-    /** Returns the only family of frames that this lane carries, besides those of the link itself. */
+    /** Returns the family of frames that this lane carries in addition to handshake, ping and goodbye frames. */
     FrameKind.Family family() {
         return family;
     }

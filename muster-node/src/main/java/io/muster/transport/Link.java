@@ -36,7 +36,7 @@ final class Link implements SelectionHandler {
     private static final int READ_BYTES_PER_TURN = 1 << 20;
     private static final int DRAIN_BYTES_MAX = 1 << 20;
     private static final long DRAIN_NANOS = 1_000_000_000L;
-    /** A large frame may take this long for each byte, besides an election timeout: 256 KiB in a second. */
+    /** The time per byte (256 KiB/s) that a large frame may take to arrive, in addition to one election timeout. */
     private static final long BYTE_NANOS = 1_000_000_000L >> 18;
 
     private final LinkTable table;
@@ -54,7 +54,7 @@ final class Link implements SelectionHandler {
     private boolean dirty;
     private boolean paused;
     private int drained;
-    /** End of the present state, for all states but UP. */
+    /** The time at which the current state times out; unused while the link is UP. */
     private long deadline;
 
     private long heardAt;
@@ -68,9 +68,9 @@ final class Link implements SelectionHandler {
     private int peerFrameBytes;
 
     /**
-     * Takes over a registered channel.
+     * Creates a link that takes ownership of a registered socket channel.
      *
-     * @param key with the interest of the first state; this link becomes its attachment
+     * @param key the channel's selection key, to which this link attaches itself
      * @param dial null if the connection was accepted
      */
     Link(LinkTable table, LinkEvents events, SelectionKey key, InetAddress remoteAddress, @Nullable Dial dial) {
@@ -133,7 +133,7 @@ final class Link implements SelectionHandler {
         return heardAt;
     }
 
-    /** Longest frame that both sides take. */
+    /** Returns the maximum frame size that both nodes accept. */
     int peerFrameBytes() {
         return peerFrameBytes;
     }
@@ -172,7 +172,7 @@ final class Link implements SelectionHandler {
         open();
     }
 
-    /** Sends the magic, and on the dialling side starts the handshake. */
+    /** Queues the protocol's magic bytes, and starts the handshake if this node dialled. */
     void open() {
         outbox.reserve(WireVersion.MAGIC_BYTES).putLong(WireVersion.MAGIC);
         touched();
@@ -190,13 +190,13 @@ final class Link implements SelectionHandler {
         table.wakeAt(onTimer());
     }
 
-    /** Queues any frame that is ready to be sent. */
+    /** Queues an encoded frame, regardless of the send buffer's limit. */
     void send(ByteBuffer frame) {
         outbox.reserve(frame.remaining()).put(frame);
         touched();
     }
 
-    /** Whether a frame of this size may be queued. */
+    /** Returns whether the send buffer has space for a frame of this size. */
     boolean fits(int bytes) {
         return outbox.fits(bytes, table.config.bounds().outboxBytes());
     }
@@ -214,7 +214,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Writes what was queued in this turn, unless the socket has been full since an earlier one. */
+    /** Writes the queued frames, unless the link is already waiting for the socket to become writable. */
     void flush() {
         dirty = false;
         if (state != State.CLOSED && state != State.CONNECTING && !channel.isInterestedIn(SelectionKey.OP_WRITE)) {
@@ -241,7 +241,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Reads what the socket or the TLS session has. */
+    /** Reads and processes the bytes that are available from the socket or buffered in the TLS session. */
     void read() {
         boolean handshaking = !channel.isEstablished();
         receive();
@@ -290,7 +290,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Consumes whole frames. */
+    /** Dispatches all complete frames in the receive buffer, or discards the bytes if the link is closing. */
     private void take() {
         if (state == State.DRAINING) {
             drained += reader.space().position();
@@ -442,7 +442,7 @@ final class Link implements SelectionHandler {
         arriving = 0; // Its deadline starts again at its next bytes.
     }
 
-    /** Closes after a goodbye. */
+    /** Sends a goodbye frame with the reason, if possible, and then closes the link. */
     void refuse(DisconnectReason reason, String text) {
         if (state == State.CLOSED || state == State.DRAINING) {
             return;
@@ -471,7 +471,7 @@ final class Link implements SelectionHandler {
         write();
     }
 
-    /** Closes at once. */
+    /** Closes the link immediately, without sending the queued frames. */
     void end(DisconnectReason reason, String text) {
         if (state == State.CLOSED) {
             return;

@@ -14,7 +14,7 @@ import io.muster.wire.FrameLimits;
  */
 public record LinkBounds(
         int frameBytes, int entryBytes, int outboxBytes, int connections, int greeting, int greetingPerAddress) {
-    /** The defaults of the product. */
+    /** The default limits. */
     public static final LinkBounds DEFAULT =
             new LinkBounds(FrameLimits.FRAME_BYTES_MAX, 8 << 20, 16 << 20, 1000, 64, 16);
 

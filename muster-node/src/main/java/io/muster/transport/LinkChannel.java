@@ -57,7 +57,7 @@ final class LinkChannel implements WritableByteChannel {
         return tls != null && tls.carriesTickets();
     }
 
-    /** Returns the longest frame before the handshake has ended. */
+    /** Returns the maximum frame size that is accepted before the handshake completes. */
     int greetingBytes() {
         return carriesTickets() ? Tickets.FRAME_BYTES_MAX : HelloCodec.FRAME_BYTES_MAX;
     }
@@ -81,7 +81,7 @@ final class LinkChannel implements WritableByteChannel {
         return tls != null && tls.isComputing();
     }
 
-    /** Returns whether bytes that this channel has accepted or produced wait for the socket. */
+    /** Returns whether the TLS session holds encrypted bytes that have not been written to the socket. */
     boolean hasUnsent() {
         return tls != null && tls.hasUnsent();
     }
@@ -131,7 +131,7 @@ final class LinkChannel implements WritableByteChannel {
         return plain ? socket.write(source) : tls == null ? 0 : tls.write(source);
     }
 
-    /** Writes what TLS has to send, which on the dialling side starts with its first message. */
+    /** Writes pending TLS output to the socket. On the dialling side, the first call starts the TLS handshake. */
     void flush() throws IOException {
         if (!plain && security != null && dial != null && tls == null) {
             awaitsPeer = true;
@@ -149,7 +149,7 @@ final class LinkChannel implements WritableByteChannel {
         }
     }
 
-    /** Checks the peer against credentials that have changed. */
+    /** Verifies the peer's certificate again, after this node's credentials were reloaded. */
     void checkAgain() throws TlsFailure {
         if (tls != null) {
             tls.checkAgain();

@@ -8,13 +8,13 @@ interface LinkEvents {
     /** Reports that the socket is connected, so that the dialling side can send its hello. */
     void onOpen(Link link);
 
-    /** The peer's magic has arrived, so TLS is established or not used. */
+    /** Called when the peer's magic bytes have arrived. If TLS is used, its handshake is complete by then. */
     void onMagic(Link link);
 
-    /** A frame of a handshake. */
+    /** Called for each received handshake frame. */
     void onHello(Link link, FrameKind kind, ByteBuffer frame);
 
-    /** A message or a call, on an established link. */
+    /** Called for each Raft message or call that is received on an established link. */
     void onFrame(Link link, ByteBuffer frame);
 
     /** Reports, once, that the link has ended. */

@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class LinkLog {
     private static final System.Logger LOG = System.getLogger("io.muster.transport");
-    /** The prefix of a reason that the peer has sent. */
+    /** The prefix that marks a disconnect message as received from the peer. */
     static final String SAYS = "says: ";
 
     private static final long PAUSE_NANOS = 30_000_000_000L;
@@ -38,7 +38,7 @@ final class LinkLog {
         write(level(reason), reason.label(), reason + ", connection with " + who + ": " + text, who, now);
     }
 
-    /** A name could not be looked up; addresses that are known from before are still used. */
+    /** Logs that a peer's host name could not be resolved. */
     void unresolved(PeerAddress address, String text, long now) {
         write(
                 Level.WARNING,
@@ -53,7 +53,10 @@ final class LinkLog {
         write(Level.WARNING, "MUSTER-0340", "configuration of " + who + " differs: " + text, who + text, now);
     }
 
-    /** A ticket is not valid, but an earlier one still is, or tickets are optional. */
+    /**
+     * Logs an invalid ticket that does not close the connection, because an earlier ticket is valid or tickets are
+     * optional.
+     */
     void tolerated(String who, String text, long now) {
         write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);
     }

@@ -33,7 +33,7 @@ final class LinkTable {
     private List<Link> dirty = new ArrayList<>();
     private List<Link> flushing = new ArrayList<>();
     private int paused;
-    /** When the next timer is due; may be too early, never too late. */
+    /** The time of the next timer check, at or before the earliest deadline. */
     private long wakeAt;
 
     private long forgivenAt;
@@ -64,7 +64,7 @@ final class LinkTable {
         return links.size();
     }
 
-    /** A copy, since what is done to a link may remove it. */
+    /** Returns a copy of the list of links, so that the caller can close links while iterating. */
     List<Link> all() {
         return List.copyOf(links);
     }
@@ -80,7 +80,7 @@ final class LinkTable {
         return count;
     }
 
-    /** Like {@link #strangers}, for one address. */
+    /** Counts the inbound connections from one address that have not completed the handshake or are being rejected. */
     int strangersFrom(InetAddress address) {
         int count = 0;
         for (Link link : links) {
@@ -107,7 +107,7 @@ final class LinkTable {
         dirty.add(link);
     }
 
-    /** One write for each link that has something new. */
+    /** Writes the queued frames of each link that was marked dirty. */
     void flush() {
         if (dirty.isEmpty()) {
             return;
@@ -121,14 +121,14 @@ final class LinkTable {
         batch.clear();
     }
 
-    /** Schedules a run of the timers. */
+    /** Ensures that the timers are checked no later than the given time. */
     void wakeAt(long time) {
         if (time - wakeAt < 0) {
             wakeAt = time;
         }
     }
 
-    /** Nanoseconds until a timer is due, 0 if one is. */
+    /** Returns the nanoseconds until the next timer is due, or 0 if one is already due. */
     long untilTimer() {
         return Math.max(0, wakeAt - now);
     }
@@ -146,7 +146,7 @@ final class LinkTable {
         }
     }
 
-    /** Looks for new credentials, and closes the links of peers that they no longer cover. */
+    /** Periodically reloads the TLS credentials, and closes the links of peers that are no longer trusted. */
     private void followCredentials(TransportSecurity security) {
         if (now - reloadAt >= 0) {
             reloadAt = now + TransportSecurity.RELOAD_INTERVAL.toNanos();
@@ -169,7 +169,7 @@ final class LinkTable {
         }
     }
 
-    /** Reports that the TLS handshake of a link can continue; on any thread. */
+    /** Queues a link whose TLS handshake task has finished, and wakes the selector. Any thread may call this. */
     void computed(Link link) {
         computed.add(link);
         wakeup.run();
@@ -189,7 +189,9 @@ final class LinkTable {
                 .count());
     }
 
-    /** Resets the idle timers after a pause of this process, whose silence was not caused by the peers. */
+    /**
+     * Restarts the idle timers after this process was paused, so that the pause does not count as silence of the peers.
+     */
     void forgive() {
         for (Link link : links) {
             link.forgive();
@@ -198,8 +200,8 @@ final class LinkTable {
     }
 
     /**
-     * Returns when a peer counts as last heard after a pause of this process. That is now, because it may share the
-     * paused host. It applies once until the peer is heard again, or repeated pauses would hide a dead peer.
+     * Returns a peer's last-heard time, adjusted after a pause of this process. It is moved to now, since the peer may
+     * have been paused too. This happens only once per silence, so that repeated pauses cannot hide a dead peer.
      */
     long forgiven(long heardAt) {
         return heardAt - forgivenAt > 0 ? now : heardAt;
@@ -210,7 +212,7 @@ final class LinkTable {
         return forgivenAt - heardAt > 0 ? forgivenAt : heardAt;
     }
 
-    /** Counts a link that begins or ceases to wait for memory. */
+    /** Records that a link has started or stopped waiting for memory for a large frame. */
     void paused(boolean waits) {
         paused += waits ? 1 : -1;
         stats.add(TransportStats.Counter.PAUSED, waits ? 1 : 0);

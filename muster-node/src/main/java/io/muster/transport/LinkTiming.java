@@ -19,10 +19,10 @@ public record LinkTiming(
         Duration handshake,
         Duration backoffMin,
         Duration backoffMax) {
-    /** The defaults of the product. */
+    /** The default timeouts and intervals. */
     public static final LinkTiming DEFAULT = of(Duration.ofMillis(300), Duration.ofSeconds(3), Duration.ofSeconds(2));
 
-    /** Checks that all are positive and in order. */
+    /** Checks that the durations are positive and consistent with each other. */
     public LinkTiming {
         boolean positive =
                 isPositive(heartbeat) && isPositive(connect) && isPositive(handshake) && isPositive(backoffMin);

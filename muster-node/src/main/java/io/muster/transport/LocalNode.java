@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record LocalNode(
         String nodeId, ClusterId cluster, List<ClusterId> givenUp, String clusterName, long incarnation, long schema) {
-    /** Copies the list; checks that the names are there. */
+    /** Copies the list, and checks that the node id and the cluster name are not blank. */
     public LocalNode {
         givenUp = List.copyOf(givenUp);
         if (nodeId.isBlank() || clusterName.isBlank()) {

@@ -71,7 +71,9 @@ public final class Lookup<T> {
         return lookup;
     }
 
-    /** Always sets a result, because the caller starts no other lookup until there is one. */
+    /**
+     * Sets an empty result if the lookup failed, because the caller waits for a result before it starts another lookup.
+     */
     private void finish() {
         if (found == null) {
             if (failure.isEmpty()) {

@@ -76,7 +76,7 @@ public final class NioTransport implements Transport {
     }
 
     /**
-     * Binds a transport without peers, with the platform's resolver.
+     * Opens a transport on the configured port, with the system's DNS resolver. It has no peers initially.
      *
      * @throws CannotListenException if the address cannot be bound
      */
@@ -85,7 +85,7 @@ public final class NioTransport implements Transport {
     }
 
     /**
-     * Binds a transport without peers.
+     * Opens a transport on the configured port, with the given resolver. It has no peers initially.
      *
      * @param random the source of jitter for the back-off
      * @throws CannotListenException if the address cannot be bound
@@ -208,7 +208,7 @@ public final class NioTransport implements Transport {
         table.flush();
     }
 
-    /** Tells the receiver what has happened to connections; true if there was anything. */
+    /** Delivers the queued connection events to the receiver, and returns whether there were any. */
     private boolean tell() {
         boolean told = false;
         for (Consumer<Receiver> fact = news.poll(); fact != null; fact = news.poll()) {
@@ -394,7 +394,7 @@ public final class NioTransport implements Transport {
             Peer peer = link.peer();
             Lane lane = link.lane();
             Dial dial = link.dial();
-            // A goodbye can halt this node, so it counts only after the tickets.
+            // A goodbye can halt this node, so it is trusted only after the peer's tickets were accepted.
             boolean trusted = tickets == null || tickets.end(link);
             if (trusted && text.startsWith(LinkLog.SAYS) && (peer != null || dial != null)) {
                 long key = peer != null

@@ -10,17 +10,25 @@ import java.nio.channels.WritableByteChannel;
  * while.
  */
 final class Outbox {
-    /** The buffer size for a handshake and a goodbye. It is on the heap, because any client gets one. */
+    /**
+     * The initial buffer size, enough for a handshake and a goodbye. This buffer is on the heap, so that
+     * unauthenticated clients cannot use up direct memory.
+     */
     private static final int FIRST = 6 << 10;
-    /** Smallest buffer of a connection that has work. */
+    /** The minimum size of the direct buffer that replaces the initial one. */
     private static final int USUAL = 64 << 10;
-    /** A larger buffer is given back once it was not needed for a while. */
+    /**
+     * The largest buffer that is kept indefinitely. A larger one is released once it has not been needed for a while.
+     */
     private static final int KEEP = 2 << 20;
-    /** The number of small flushes before a large buffer shrinks. Only a garbage collection frees direct memory. */
+    /**
+     * The number of consecutive small flushes before a large buffer is released. The delay avoids frequent allocation
+     * of direct memory, which only a garbage collection frees.
+     */
     private static final int PATIENCE = 64;
 
     private ByteBuffer buffer = ByteBuffer.allocate(FIRST);
-    /** Bytes before this are written; bytes from here to the position of the buffer wait. */
+    /** The index of the first buffered byte that has not been written to the socket. */
     private int sent;
 
     private int spare;
@@ -60,7 +68,7 @@ final class Outbox {
         return buffer.capacity();
     }
 
-    /** One write of everything that waits, or of as much as the socket takes. */
+    /** Writes as many pending bytes as the channel accepts in one call, and returns their number. */
     int writeTo(WritableByteChannel channel) throws IOException {
         int end = buffer.position();
         buffer.limit(end).position(sent);

@@ -12,11 +12,11 @@ final class Peer {
     private @Nullable Link bulkLink;
     private boolean met;
     private long incarnation;
-    /** The previous incarnation, or 0. */
+    /** The incarnation (process id that changes at each restart) that the peer had before its current one, or 0. */
     private long formerIncarnation;
 
     /**
-     * A peer without connections.
+     * Creates a peer that has no connections yet.
      *
      * @param dials whether this node is the one that dials
      */
@@ -40,7 +40,7 @@ final class Peer {
         return lane == Lane.CONTROL ? control : bulk;
     }
 
-    /** Uses another address from the next connect on. */
+    /** Changes the address for future connection attempts. Open connections are kept. */
     void move(PeerAddress address) {
         for (Lane lane : Lane.values()) {
             Dial dial = dial(lane);
@@ -64,20 +64,23 @@ final class Peer {
     }
 
     /**
-     * Returns whether an incarnation was replaced by the connected one. An ended process cannot reconnect, so two
-     * processes then share one id, and would replace each other's connections forever.
+     * Returns whether a connecting process is the one that the currently connected process replaced. Both are then
+     * alive with the same node id, and would displace each other's connections forever.
      */
     boolean isTwice(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
         return present && theirs == formerIncarnation && theirs != incarnation;
     }
 
-    /** Whether another process than this one is connected. */
+    /** Returns whether the peer is connected as a process other than the given incarnation. */
     boolean isOther(long theirs) {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;
     }
 
-    /** Records the peer's incarnation, and returns true if it differs from that of the open links. */
+    /**
+     * Records the incarnation from a peer's handshake, and returns whether the peer has restarted since its last
+     * handshake.
+     */
     boolean isAnotherLife(long theirs) {
         boolean another = met && theirs != incarnation;
         if (another) {

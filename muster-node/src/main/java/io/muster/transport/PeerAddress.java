@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param port 1 to 65535
  */
 public record PeerAddress(String nodeId, long key, String host, int port) {
-    /** Checks the parts and that id and key belong together. */
+    /** Validates the host and port, and checks that the key is derived from the node id. */
     public PeerAddress {
         if (host.isBlank() || port < 1 || port > 65_535) {
             throw new IllegalArgumentException(
@@ -53,11 +53,7 @@ public record PeerAddress(String nodeId, long key, String host, int port) {
         }
     }
 
-    /**
-     * Whether the node id is known.
-     *
-     * @return false for {@link #unnamed} addresses
-     */
+    /** Returns whether the id of the node at this address is known. */
     public boolean named() {
         return key != 0;
     }

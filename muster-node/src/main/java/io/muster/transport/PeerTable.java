@@ -26,12 +26,12 @@ final class PeerTable {
         return peers.get(key);
     }
 
-    /** Every connection that this node has to make. */
+    /** Returns the outbound connections that this node must maintain. */
     List<Dial> dials() {
         return dials;
     }
 
-    /** Replaces all entries; returns the links of entries that are gone. */
+    /** Replaces all peer addresses, and returns the links to removed peers, which the caller must close. */
     List<Link> replace(List<PeerAddress> addresses) {
         Set<Long> keys = new HashSet<>();
         Set<PeerAddress> unnamed = new HashSet<>();

@@ -7,17 +7,13 @@ import java.util.List;
 /** Resolves a host name to addresses. It may block, and is never called on the transport thread. */
 @FunctionalInterface
 public interface Resolver {
-    /**
-     * The resolver of the platform, with the caching that its security property {@code networkaddress.cache.ttl} says.
-     */
+    /** The JDK's resolver, which caches results according to {@code networkaddress.cache.ttl}. */
     Resolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));
 
     /**
-     * Looks up a name.
+     * Returns the addresses of a host name, of which there is at least one.
      *
-     * @param host name
-     * @return its addresses, at least one
-     * @throws UnknownHostException if it has none
+     * @throws UnknownHostException if the name has no address
      */
     List<InetAddress> resolve(String host) throws UnknownHostException;
 }

@@ -65,7 +65,10 @@ final class TicketExchange {
         table.wakeAt(table.now);
     }
 
-    /** Begins when the peer's magic has arrived, since TLS has then told whether the peer has tickets. */
+    /**
+     * Starts the ticket exchange on a link whose TLS handshake is complete. A peer that does not use tickets is
+     * rejected unless they are optional.
+     */
     void begin(Link link) {
         State state = new State();
         if (link.channel().carriesTickets()) {
@@ -104,7 +107,7 @@ final class TicketExchange {
         var unused = peer.decided().whenComplete((verdict, failure) -> whenDecided.run());
     }
 
-    /** Throws unless the sender of a hello has passed, and under the same id. */
+    /** Checks that the sender of a hello has completed the ticket exchange under the same node id. */
     void checkHello(Link link, Hello hello) {
         State state = Objects.requireNonNull(states.get(link));
         require(state.passed, "a hello before the tickets were accepted");
@@ -117,13 +120,15 @@ final class TicketExchange {
         }
     }
 
-    /** Forgets a link, and returns whether its peer had passed. */
+    /** Discards the state of a closed link, and returns whether its peer had passed the ticket check. */
     boolean end(Link link) {
         State state = states.remove(link);
         return state != null && state.passed;
     }
 
-    /** Acts on verdicts, expiries and renewals, and returns when to do so again. */
+    /**
+     * Processes the results of ticket checks, expiries and renewals on all links, and returns the time of the next run.
+     */
     long onTimer() {
         int unverified = 0;
         for (Link link : table.all()) {

@@ -20,110 +20,72 @@ public interface Transport extends AutoCloseable {
     void poll(long timeoutNanos, Receiver receiver);
 
     /**
-     * Queues a message on the control lane to {@link Message#to()}.
-     *
-     * @param message what to send
-     * @return false if it was dropped: no connection, or too much is waiting for that peer
+     * Queues a Raft message for {@link Message#to()}. Returns false and drops it if the peer is not connected or its
+     * send buffer is full.
      */
     boolean send(Message message);
 
-    /**
-     * Queues a call on the bulk lane.
-     *
-     * @param peer node key of the receiver
-     * @param call what to send
-     * @return false if it was dropped: no connection, or too much is waiting for that peer
-     */
+    /** Queues a call for a peer. Returns false and drops it if the peer is not connected or its send buffer is full. */
     boolean send(long peer, Call call);
 
-    /**
-     * Whether the control lane to a peer is up.
-     *
-     * @param peer node key
-     * @return true between {@link Receiver#onConnected} and {@link Receiver#onDisconnected}
-     */
+    /** Returns whether the connection for Raft messages to a peer is established. */
     boolean connected(long peer);
 
     /** Ends the current or the next wait of {@link #poll}. Any thread may call it; it is cheap if no poll waits. */
     void wakeup();
 
     /**
-     * Replaces the address book. New peers are dialled, peers that are missing lose their connections, and a changed
-     * address counts from the next connect on. It adds nothing to a quorum and removes nothing from one.
+     * Replaces the peer addresses, without affecting Raft membership. New peers are dialled, removed peers are
+     * disconnected, and a changed address is used from the next connection attempt.
      *
-     * @param addresses all peers; an entry of this node itself is skipped, and so is a second one of the same node
+     * @param addresses all peers; this node's own address and duplicates are ignored
      */
     void peers(List<PeerAddress> addresses);
 
     /** Writes the queued frames now, instead of at the next poll. */
     default void flush() {}
 
-    /**
-     * Sets this node's highest term, which is used to reject implausible terms from peers.
-     *
-     * @param term highest term of all groups
-     */
+    /** Sets this node's highest term across all groups, which is used to reject implausible terms from peers. */
     default void ownTerm(long term) {}
 
     /**
-     * How long nothing at all has come over the control lane of a peer.
-     *
-     * @param peer node key
-     * @return nanoseconds, {@link Long#MAX_VALUE} without a connection
+     * Returns the nanoseconds since any bytes arrived on a peer's Raft connection, or {@link Long#MAX_VALUE} if it is
+     * not connected.
      */
     default long silenceNanos(long peer) {
         return connected(peer) ? 0 : Long.MAX_VALUE;
     }
 
-    /** Says goodbye to all peers and closes every socket; never from a receiver. A second call does nothing. */
+    /**
+     * Sends a goodbye frame to all peers and closes every socket. It must not be called from a {@link Receiver}.
+     * Further calls have no effect.
+     */
     @Override
     void close();
 
     /** Receives the messages and connection events of {@link Transport#poll}. */
     interface Receiver {
-        /**
-         * A message from the control lane of a connected peer.
-         *
-         * @param message decoded and checked, with the peer as its sender
-         */
+        /** Called for each valid Raft message from a peer. */
         void onMessage(Message message);
 
-        /**
-         * A call from the bulk lane of a peer.
-         *
-         * @param peer node key
-         * @param call decoded and checked
-         */
+        /** Called for each valid call from a peer, such as a forwarded write or a snapshot chunk. */
         void onCall(long peer, Call call);
 
-        /**
-         * The control lane is up.
-         *
-         * @param peer node key
-         */
+        /** Called when the connection for Raft messages to a peer is established. */
         void onConnected(long peer);
 
         /**
-         * The control lane is gone. Comes before the {@link #onConnected} of its successor, and no message of the old
-         * connection comes after it.
-         *
-         * @param peer node key
-         * @param reason why; see {@link DisconnectReason#evidence()}
+         * Called when the connection for Raft messages to a peer has closed. It follows the last message of that
+         * connection, and precedes the next {@link #onConnected}.
          */
         void onDisconnected(long peer, DisconnectReason reason);
 
-        /**
-         * The bulk lane is up: calls to this peer are no longer dropped.
-         *
-         * @param peer node key
-         */
+        /** Called when the connection for calls and snapshots to a peer is established. */
         default void onCallsConnected(long peer) {}
 
         /**
-         * The bulk lane is gone, and with it the answers to calls that are on their way: their outcome is unknown.
-         *
-         * @param peer node key
-         * @param reason why
+         * Called when the connection for calls and snapshots to a peer has closed. The outcome of calls in flight is
+         * then unknown.
          */
         default void onCallsDisconnected(long peer, DisconnectReason reason) {}
 
@@ -131,7 +93,7 @@ public interface Transport extends AutoCloseable {
          * Called when a node answers at an address that has no node id in the address book. The transport takes no
          * further action until a new address book supplies the id.
          *
-         * @param address the entry
+         * @param address the address that was probed
          * @param who the handshake of that node, which may be this one
          */
         default void onIdentified(PeerAddress address, Hello who) {}

@@ -7,14 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a {@link NioTransport}.
  *
- * @param host address to listen on; {@code 0.0.0.0} for all
- * @param port port to listen on ({@code muster.node.port}, default 9993); 0 lets the system choose
- * @param node the identity of this node
- * @param timing the timeouts
- * @param bounds the limits
- * @param policy the policy that admits members
- * @param security the credentials, or null for connections without TLS
- * @param authentication the tickets, or null
+ * @param host the address to listen on; {@code 0.0.0.0} for all
+ * @param port the port to listen on; 0 lets the system choose
+ * @param security the TLS credentials, or null for connections without TLS
+ * @param authentication the ticket-based authentication, or null if it is disabled
  */
 public record TransportConfig(
         String host,
@@ -25,7 +21,7 @@ public record TransportConfig(
         HandshakePolicy policy,
         @Nullable TransportSecurity security,
         @Nullable PeerAuthentication authentication) {
-    /** Default of {@code muster.node.port}. */
+    /** The default value of {@code muster.node.port}. */
     public static final int DEFAULT_PORT = 9993;
 
     /** Checks the address. */
@@ -36,7 +32,7 @@ public record TransportConfig(
         }
     }
 
-    /** Creates the configuration of a node without tickets. */
+    /** Creates a configuration without ticket-based authentication. */
     public TransportConfig(
             String host,
             int port,

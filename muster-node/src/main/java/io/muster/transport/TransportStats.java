@@ -14,17 +14,17 @@ public final class TransportStats {
     public enum Counter {
         /** Connections that were accepted. */
         ACCEPTED,
-        /** Connects that were started. */
+        /** Outbound connection attempts. */
         DIALLED,
         /** Successful handshakes. */
         ESTABLISHED,
         /** Raft messages received. */
         MESSAGES_IN,
-        /** Raft messages handed to a connection. */
+        /** Raft messages queued for sending. */
         MESSAGES_OUT,
         /** Calls received. */
         CALLS_IN,
-        /** Calls handed to a connection. */
+        /** Calls queued for sending. */
         CALLS_OUT,
         /** Bytes read. */
         BYTES_IN,
@@ -34,15 +34,15 @@ public final class TransportStats {
         WRITES,
         /** Messages and calls dropped because there was no connection. */
         DROPPED_UNCONNECTED,
-        /** Messages and calls dropped because too much was waiting for the peer. */
+        /** Messages and calls dropped because the peer's send buffer was full. */
         DROPPED_FULL,
-        /** Messages and calls dropped because they exceed what the peer takes. */
+        /** Messages and calls dropped because they exceed the peer's frame size limit. */
         DROPPED_TOO_LARGE,
-        /** Times that a connection was not read for a while, since memory for large frames was used up. */
+        /** Times that reading from a connection was paused because the memory for large frames was exhausted. */
         PAUSED,
         /** Sockets that could not be closed in an orderly way. */
         CLOSE_FAILURES,
-        /** Times that the system refused to accept more connections for now. */
+        /** Failures to accept a connection, such as for lack of file descriptors. */
         ACCEPT_FAILURES
     }
 
@@ -52,7 +52,7 @@ public final class TransportStats {
     private volatile int open;
     private volatile int plain;
 
-    /** A full map that never changes, so that any thread may read it. */
+    /** Creates a counter for every enum constant. The map is never modified afterwards, so any thread may read it. */
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
         Map<E, LongAdder> adders = new EnumMap<>(type);
         for (E key : type.getEnumConstants()) {
@@ -70,12 +70,12 @@ public final class TransportStats {
         return of(counters, counter).sum();
     }
 
-    /** Returns the number of established connections that ended for a reason. */
+    /** Returns the number of established connections that ended for the given reason. */
     public long disconnects(DisconnectReason reason) {
         return of(disconnects, reason).sum();
     }
 
-    /** Returns the number of connections that either side ended, for a reason, before they were established. */
+    /** Returns the number of connections that ended for the given reason before they were established. */
     public long refusals(DisconnectReason reason) {
         return of(refusals, reason).sum();
     }

@@ -23,7 +23,7 @@ public sealed interface Call
      * @param payload the complete payload of the entry
      */
     record Propose(int group, long token, int timeoutMillis, int entryKind, Payload payload) implements Call {
-        /** Checks the numbers. */
+        /** Checks that the timeout and the entry kind are in range. */
         public Propose {
             if (timeoutMillis < 0 || entryKind < 0 || entryKind > 0xFF) {
                 throw new IllegalArgumentException(
@@ -41,14 +41,14 @@ public sealed interface Call
      * @param payload the encoded result, or the reason for the failure
      */
     record Reply(int group, long token, int outcome, long index, Payload payload) implements Call {
-        /** Applied: the payload is the result. */
+        /** The write was applied, and the payload is its result. */
         public static final int APPLIED = 0;
-        /** Refused and never to be applied: DEFINITE. */
+        /** The write was rejected and will never be applied. */
         public static final int REFUSED = 1;
-        /** The entry may have been appended: UNKNOWN. */
+        /** The outcome is unknown, because the entry may have been appended to the log. */
         public static final int UNKNOWN = 2;
 
-        /** Checks the numbers. */
+        /** Checks that the outcome and the index are in range. */
         public Reply {
             if (outcome < APPLIED || outcome > UNKNOWN || index < 0) {
                 throw new IllegalArgumentException("reply with outcome=" + outcome + " index=" + index);
@@ -66,7 +66,7 @@ public sealed interface Call
      * @param bytes the chunk length, at most {@link SnapshotPiece#BYTES_MAX}; only the last chunk is shorter
      */
     record SnapshotAsk(int group, long token, EntryId last, long offset, int bytes) implements Call {
-        /** Checks the numbers. */
+        /** Checks that the snapshot index, the offset and the length are in range. */
         public SnapshotAsk {
             if (last.index() == 0 || offset < 0 || bytes < 1 || bytes > SnapshotPiece.BYTES_MAX) {
                 throw new IllegalArgumentException(
@@ -102,7 +102,7 @@ public sealed interface Call
      * A snapshot chunk, or a notice that the sender does not have the snapshot.
      *
      * @param token copied from the request
-     * @param found false if it is gone; all else is zero then
+     * @param found whether the sender has the snapshot; if not, the remaining fields are zero or empty
      * @param total bytes of the whole content
      * @param checksum CRC32C of the whole content: with the total, it tells whether two nodes hold the same bytes
      * @param offset copied from the request
@@ -110,10 +110,10 @@ public sealed interface Call
      */
     record SnapshotPiece(int group, long token, boolean found, long total, int checksum, long offset, Payload payload)
             implements Call {
-        /** The longest chunk, which limits the delay of other calls on the same connection. */
+        /** The maximum chunk size, which limits the delay of other calls on the same connection. */
         public static final int BYTES_MAX = 1 << 20;
 
-        /** Checks that the piece lies within the whole. */
+        /** Checks that the chunk lies within the snapshot. */
         public SnapshotPiece {
             if (!isWithin(total, offset, payload.size()) || (!found && (total | checksum | offset) != 0)) {
                 throw new IllegalArgumentException("chunk of " + payload.size() + " bytes at " + offset + " of " + total

@@ -8,14 +8,10 @@ package io.muster.wire;
  * @param low last 8 bytes
  */
 public record ClusterId(long high, long low) {
-    /** The id of a node that has not joined a cluster. */
+    /** The placeholder cluster id of a node that has not joined a cluster. */
     public static final ClusterId UNKNOWN = new ClusterId(0, 0);
 
-    /**
-     * Whether this node has joined a cluster.
-     *
-     * @return false for {@link #UNKNOWN}
-     */
+    /** Returns whether this is a real cluster id rather than {@link #UNKNOWN}. */
     public boolean known() {
         return high != 0 || low != 0;
     }

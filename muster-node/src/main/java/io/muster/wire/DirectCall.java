@@ -28,7 +28,7 @@ public sealed interface DirectCall extends Call {
      * @param payload the topic, followed by the body
      */
     record Request(long token, int timeoutMillis, int topicBytes, Payload payload) implements DirectCall {
-        /** Checks the numbers. */
+        /** Checks that the timeout and the lengths of the topic and body are in range. */
         public Request {
             if (!isValid(timeoutMillis, topicBytes, payload.size())) {
                 throw new IllegalArgumentException("request with timeoutMillis=" + timeoutMillis + " topicBytes="
@@ -86,7 +86,7 @@ public sealed interface DirectCall extends Call {
         /** The handler was called and failed. */
         public static final int FAILED = 3;
 
-        /** Checks the numbers. */
+        /** Checks that the status and the payload size are in range. */
         public Response {
             if (status < OK || status > FAILED || payload.size() > BODY_BYTES_MAX) {
                 throw new IllegalArgumentException("response with status=" + status + " bytes=" + payload.size());

@@ -50,7 +50,7 @@ final class FixedPack {
         target.put(U64).putLong(value);
     }
 
-    /** Starts a frame: length, array, kind, group, term. */
+    /** Writes the start of a frame: its length, array header, kind, group and term. */
     static void begin(ByteBuffer target, FrameKind kind, int group, long term, int frameBytes) {
         target.putInt(frameBytes - Integer.BYTES).put(kind.arrayByte());
         u8(target, kind.code());
@@ -58,7 +58,7 @@ final class FixedPack {
         u64(target, term);
     }
 
-    /** Ends the fixed fields with the checksum of all bytes since the array byte. */
+    /** Appends the header checksum, which covers all bytes of the frame after its length prefix. */
     static void seal(ByteBuffer target, int start) {
         int from = start + Integer.BYTES;
         u32(target, RecordFormat.crc(target, from, target.position() - from));
@@ -68,25 +68,25 @@ final class FixedPack {
         target.put(BIN32).putInt(bytes);
     }
 
-    /** Reads a field whose type byte has been checked. */
+    /** Reads an 8-bit field, skipping its type byte, which has already been validated. */
     static int u8(ByteBuffer source) {
         source.get();
         return source.get() & 0xFF;
     }
 
-    /** Reads a field whose type byte has been checked. */
+    /** Reads a 32-bit field, skipping its type byte, which has already been validated. */
     static int u32(ByteBuffer source) {
         source.get();
         return source.getInt();
     }
 
-    /** Reads a field whose type byte has been checked; any 64 bits. */
+    /** Reads a 64-bit field without a range check, skipping its type byte, which has already been validated. */
     static long u64(ByteBuffer source) {
         source.get();
         return source.getLong();
     }
 
-    /** Reads a flag, which is 0 or 1 and nothing else. */
+    /** Reads a boolean field, and rejects values other than 0 and 1. */
     static boolean flag(ByteBuffer source) {
         int value = u8(source);
         if (value > 1) {
@@ -95,7 +95,7 @@ final class FixedPack {
         return value == 1;
     }
 
-    /** Reads an index or a term, which never reach 2^62. */
+    /** Reads an index, term or offset, and rejects values of 2^62 or more. */
     static long number(ByteBuffer source) {
         long value = u64(source);
         if (value < 0 || value >= FrameLimits.NUMBER_LIMIT) {

@@ -43,12 +43,7 @@ public final class FrameCodec {
 
     private FrameCodec() {}
 
-    /**
-     * Bytes of a message as a frame.
-     *
-     * @param message any message
-     * @return length with prefix; more than any limit if the entries are too many
-     */
+    /** Returns the size of a message's frame with its length prefix, capped at {@code Integer.MAX_VALUE}. */
     public static int sizeOf(Message message) {
         return MessageFrames.sizeOf(message);
     }
@@ -61,7 +56,6 @@ public final class FrameCodec {
     /**
      * Writes a message at the position of a buffer and advances it.
      *
-     * @param message any message
      * @param target big-endian buffer with {@link #sizeOf(Message)} bytes left
      */
     public static void encode(Message message, ByteBuffer target) {
@@ -71,7 +65,6 @@ public final class FrameCodec {
     /**
      * Writes a call at the position of a buffer and advances it.
      *
-     * @param call any call
      * @param target big-endian buffer with {@link #sizeOf(Call)} bytes left
      */
     public static void encode(Call call, ByteBuffer target) {
@@ -96,13 +89,9 @@ public final class FrameCodec {
     }
 
     /**
-     * Reads the frame between position and limit and consumes it.
+     * Decodes and consumes the Raft message frame that fills a buffer. The node keys of the sender and receiver are
+     * passed in, because frames do not contain them.
      *
-     * @param frame one whole frame, with its length prefix
-     * @param from node key of the peer that the bytes came from
-     * @param to node key of this node
-     * @param limits the limits for its sizes and term
-     * @return the message
      * @throws FrameException if it is not exactly one valid message frame
      */
     public static Message decodeMessage(ByteBuffer frame, long from, long to, FrameLimits limits) {
@@ -111,11 +100,8 @@ public final class FrameCodec {
     }
 
     /**
-     * Reads the frame between position and limit and consumes it.
+     * Decodes and consumes the call frame that fills a buffer.
      *
-     * @param frame one whole frame, with its length prefix
-     * @param limits the limits for its sizes and term
-     * @return the call
      * @throws FrameException if it is not exactly one valid call frame
      */
     public static Call decodeCall(ByteBuffer frame, FrameLimits limits) {
@@ -124,11 +110,8 @@ public final class FrameCodec {
     }
 
     /**
-     * The length of the frame at the position of a buffer, checked against the limit. Nothing is consumed.
+     * Returns the length of the next frame, including its 4-byte prefix, without consuming any bytes.
      *
-     * @param source buffer with at least 4 bytes left
-     * @param frameBytesMax longest frame allowed here, prefix included
-     * @return bytes of the frame, prefix included
      * @throws FrameException if the length is impossible or above the limit
      */
     public static int frameBytes(ByteBuffer source, int frameBytesMax) {
@@ -146,10 +129,8 @@ public final class FrameCodec {
     }
 
     /**
-     * The kind of the frame at the position of a buffer. Nothing is consumed.
+     * Returns the kind of the next frame without consuming it or verifying its checksum. At least 7 bytes must remain.
      *
-     * @param source buffer with at least 7 bytes left
-     * @return the kind, not yet known to be undamaged
      * @throws FrameException if there is no such kind
      */
     public static FrameKind kindOf(ByteBuffer source) {
@@ -162,13 +143,10 @@ public final class FrameCodec {
     }
 
     /**
-     * Checks all of a header: lengths, type bytes, checksum, term. Nothing is consumed, and nothing after the header is
-     * read, so that this can be asked before there is memory for the body.
+     * Validates the lengths, field types, checksum and term in a frame header, and returns its kind. It consumes
+     * nothing and needs only the header, so it can run before memory is allocated for the body.
      *
-     * @param source buffer with at least {@link FrameKind#headerBytes()} bytes left
-     * @param limits the limits for its sizes and term
-     * @return the kind
-     * @throws FrameException if anything is wrong
+     * @throws FrameException if the header is invalid
      */
     public static FrameKind checkHeader(ByteBuffer source, FrameLimits limits) {
         int at = source.position();
@@ -202,7 +180,7 @@ public final class FrameCodec {
         return kind;
     }
 
-    /** Checks the body of a frame kind that has a lower limit than the frame size. */
+    /** Checks the size of a frame's body against the limit for its kind. */
     private static void checkBody(FrameKind kind, int bytes, FrameLimits limits) {
         int max =
                 switch (kind) {
@@ -244,7 +222,7 @@ public final class FrameCodec {
         }
     }
 
-    /** Checks array byte and type bytes; returns where the last fixed field, the header checksum, has its value. */
+    /** Checks the MessagePack type bytes of a frame header, and returns the buffer index of the header checksum. */
     private static int checkTypes(ByteBuffer source, FrameKind kind) {
         int at = source.position() + Integer.BYTES;
         boolean ours = source.get(at) == kind.arrayByte();
@@ -298,7 +276,7 @@ public final class FrameCodec {
         frame.position(frame.position() + FIELDS_AT);
     }
 
-    /** Reads body checksum, header checksum and body, from the first of them on. */
+    /** Reads a frame's body and verifies its checksum. The buffer must be positioned at the body checksum field. */
     static Payload body(ByteBuffer frame, int bytesMax) {
         int bodySum = FixedPack.u32(frame);
         FixedPack.u32(frame);

@@ -8,15 +8,15 @@ public final class FrameException extends RuntimeException {
     public enum Reason {
         /** The frame ends before its header or its payload does, or bytes follow it. */
         WRONG_LENGTH,
-        /** Longer than the limit. */
+        /** The frame or one of its parts exceeds a size limit. */
         TOO_LARGE,
-        /** An array or type byte is not the one of the layout: no frame of ours. */
+        /** A MessagePack type byte does not match the frame layout. */
         NOT_A_FRAME,
         /** This build does not know the kind. */
         UNKNOWN_KIND,
-        /** A known kind, but not here: on the wrong lane or before the handshake. */
+        /** The frame kind is not allowed on this connection or in its current state. */
         MISPLACED_KIND,
-        /** The bytes do not have the checksum they claim. */
+        /** A checksum does not match. */
         CHECKSUM,
         /** The term is higher than any correct peer can have reached. */
         ABSURD_TERM,
@@ -28,7 +28,6 @@ public final class FrameException extends RuntimeException {
         BAD_HELLO
     }
 
-    /** What is wrong. */
     private final Reason reason;
 
     /**

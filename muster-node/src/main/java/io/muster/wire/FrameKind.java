@@ -7,31 +7,35 @@ import org.jspecify.annotations.Nullable;
  * acknowledgements, fence) and 0x60 (administration) are reserved.
  */
 public enum FrameKind {
-    /** First frame of the side that dialled; a checksum and a map follow, see {@link HelloCodec}. */
+    /** Opens the handshake, from the side that dialled. {@link HelloCodec} describes its content. */
     HELLO(0x01, Family.HANDSHAKE, Body.MAP),
-    /** Answer to {@link #HELLO}. */
+    /** Accepts a {@link #HELLO}, and describes the accepting node in the same format. */
     HELLO_OK(0x02, Family.HANDSHAKE, Body.MAP),
-    /** Last frame of a connection: code; a text follows. */
+    /** Announces that the connection is closing. Header: reason code. Body: a message. */
     GOODBYE(0x03, Family.LINK, Body.BYTES, 4),
-    /** A keep-alive of an idle connection: nanoseconds of the sender's clock. */
+    /** Keeps an idle connection alive. Header: the sender's clock in nanoseconds. */
     PING(0x04, Family.LINK, Body.NONE, 8),
-    /** Answer to {@link #PING}: its number. */
+    /** Answers {@link #PING}. Header: the timestamp of the ping. */
     PONG(0x05, Family.LINK, Body.NONE, 8),
-    /** {@link Tickets}, before the hello and at a renewal. Only if both sides announced tickets in TLS. */
+    /**
+     * Carries a node's {@link Tickets} before the hello and after each renewal, if both sides agreed on that in TLS.
+     */
     TICKETS(0x06, Family.HANDSHAKE, Body.BYTES),
     /** Replicates entries. Header: request id, previous index, previous term, commit index, count. Body: records. */
     APPEND(0x10, Family.MESSAGE, Body.RECORDS, 8, 8, 8, 8, 4),
     /** Answers {@link #APPEND}. Header: request id, accepted, match index, hint index, hint term. */
     APPEND_REPLY(0x15, Family.MESSAGE, Body.NONE, 8, 1, 8, 8, 8),
-    /** A leader's heartbeat. Header: round, commit, sent. */
+    /** A leader's heartbeat. Header: heartbeat round, commit index, last index sent to the follower. */
     HEARTBEAT(0x16, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Answers {@link #HEARTBEAT}. Header: round, sent, verified. */
+    /**
+     * Answers {@link #HEARTBEAT}. Header: its round and last sent index, and the last index known to match the leader.
+     */
     HEARTBEAT_REPLY(0x17, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** A {@link #HEARTBEAT} that requests a lease: round, commit, sent. */
+    /** A {@link #HEARTBEAT} that also requests a leader lease. It has the same header. */
     BINDING_HEARTBEAT(0x18, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** A {@link #HEARTBEAT} that proposes quiescence: round, commit, sent. */
+    /** A {@link #HEARTBEAT} that also proposes to stop heartbeats while the group is idle. It has the same header. */
     RESTING_HEARTBEAT(0x19, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** A {@link #HEARTBEAT_REPLY} that accepts quiescence: round, sent, verified. */
+    /** A {@link #HEARTBEAT_REPLY} that agrees to stop heartbeats while the group is idle. It has the same header. */
     RESTING_REPLY(0x1A, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** Requests a pre-vote. Header: round, last index, last term. */
     PRE_VOTE(0x20, Family.MESSAGE, Body.NONE, 8, 8, 8),
@@ -63,22 +67,25 @@ public enum FrameKind {
     SNAPSHOT_OFFER(0x52, Family.MESSAGE, Body.BYTES, 8, 8, 8),
     /** Names the sender's snapshot. Header: token, last index, last term. Body: the snapshot's membership. */
     SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8),
-    /** Token, timeout, length of the topic; topic and body follow. Only for a peer that announced requests. */
+    /**
+     * Sends a request outside the log, to a peer that supports it. Header: token, timeout, topic length. Body: the
+     * topic and the request.
+     */
     REQUEST(0x70, Family.CALL, Body.BYTES, 8, 4, 1),
     /** Answers {@link #REQUEST}. Header: token, status. Body: the result or a message. */
     RESPONSE(0x71, Family.CALL, Body.BYTES, 8, 1),
-    /** Token, whether it is a response, time of day. Only for a peer that announced its clock. */
+    /** Queries or reports the wall clock, with a peer that supports it. Header: token, response flag, time. */
     CLOCK(0x72, Family.CALL, Body.NONE, 8, 1, 8);
 
     /** The layer that handles a frame kind, which determines where it is allowed. */
     public enum Family {
         /** The frames that open a connection. */
         HANDSHAKE,
-        /** The connection itself, on every lane. */
+        /** Ping, pong and goodbye frames, which are allowed on every connection. */
         LINK,
-        /** Replicas, on the control lane. */
+        /** Raft messages, which use the control connection. */
         MESSAGE,
-        /** Forwarded calls and snapshots, on the bulk lane. */
+        /** Forwarded calls and snapshot transfers, which use the bulk connection. */
         CALL
     }
 
@@ -87,13 +94,13 @@ public enum FrameKind {
         NONE,
         /** A MessagePack map. */
         MAP,
-        /** Bytes with a checksum of their own in the header. */
+        /** Opaque bytes, whose checksum is in the frame header. */
         BYTES,
         /** Records, each with its own checksum. */
         RECORDS
     }
 
-    /** Longest header of all kinds. */
+    /** An upper bound on the header size of all frame kinds. */
     public static final int HEADER_BYTES_MAX = 96;
 
     private static final @Nullable FrameKind[] BY_CODE = new FrameKind[256];
@@ -107,7 +114,7 @@ public enum FrameKind {
     private final int code;
     private final Family family;
     private final Body body;
-    /** MessagePack type bytes of all elements before the body, one per character; a string, since it never changes. */
+    /** The MessagePack type byte of each header field, one per character. A string is used because it is immutable. */
     private final String types;
 
     private final int headerBytes;
@@ -126,7 +133,7 @@ public enum FrameKind {
         this.headerBytes = bytes + (body == Body.BYTES || body == Body.RECORDS ? 1 + Integer.BYTES : 0);
     }
 
-    /** Kind, group and term; the fields; the checksum of a body without one of its own; the checksum of the header. */
+    /** Returns the MessagePack type bytes of a header: kind, group, term, fields of the given widths, and checksums. */
     private static String types(Body body, int[] widths) {
         StringBuilder types = new StringBuilder();
         types.append((char) FixedPack.U8).append((char) FixedPack.U32).append((char) FixedPack.U64);
@@ -140,10 +147,8 @@ public enum FrameKind {
     }
 
     /**
-     * The kind of a code.
+     * Returns the frame kind with the given wire code.
      *
-     * @param code byte after the array byte
-     * @return the kind
      * @throws FrameException if this build does not know it
      */
     static FrameKind of(int code) {
@@ -155,11 +160,7 @@ public enum FrameKind {
         return kind;
     }
 
-    /**
-     * Number on the wire.
-     *
-     * @return 1 to 255
-     */
+    /** Returns the number that identifies this kind on the wire, from 1 to 255. */
     public int code() {
         return code;
     }
@@ -169,11 +170,7 @@ public enum FrameKind {
         return family;
     }
 
-    /**
-     * Bytes before the body, from the length prefix on.
-     *
-     * @return at most {@link #HEADER_BYTES_MAX}
-     */
+    /** Returns the size of this kind's header, including the length prefix. */
     public int headerBytes() {
         return headerBytes;
     }

@@ -11,20 +11,20 @@ import io.muster.record.RecordFormat;
  *     recovery can have set it
  */
 public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
-    /** No frame is ever longer: 64 MiB. */
+    /** The highest configurable frame size, 64 MiB. */
     public static final int FRAME_BYTES_MAX = 64 << 20;
     /** The most bytes that headers add to an entry. */
     public static final int ROOM = 4 << 10;
-    /** Terms and indexes stay below this. */
+    /** The exclusive upper bound of terms and indexes. */
     public static final long NUMBER_LIMIT = 1L << 62;
-    /** How far a peer's term may be ahead. */
+    /** The maximum amount by which a peer's term may exceed this node's. */
     public static final long TERM_JUMP = 1L << 32;
     /**
-     * Terms up to this one are always accepted. The first term after a recovery holds its time in seconds, times
-     * 2<sup>20</sup>, and a node that joins has term 0.
+     * The highest term that is accepted regardless of the local term. Forced recovery sets the term to the epoch second
+     * times 2<sup>20</sup>, which a joining node at term 0 must accept.
      */
     public static final long RECOVERY_TERM_MAX = 1L << 53;
-    /** Frames of 64 MiB, entries of 8 MiB. */
+    /** The default limits: frames of 64 MiB and entries of 8 MiB. */
     public static final FrameLimits DEFAULT = new FrameLimits(FRAME_BYTES_MAX, 8 << 20, 0);
 
     /** Checks that the limits fit each other. */

@@ -46,10 +46,12 @@ public record HandshakeInfo(
         Set<Integer> commands,
         boolean requests,
         long clockMillis) {
-    /** The most commands that a node reports. They fit into a handshake beside all fields except {@link #members}. */
+    /**
+     * The maximum number of supported command types that a node reports, limited by the size of the handshake frame.
+     */
     public static final int COMMANDS_MAX = 350;
 
-    /** Longest sum of the addresses of members, in characters. */
+    /** The maximum total length of the member addresses, in characters. */
     public static final int MEMBERS_CHARS_MAX = 1024;
 
     private static final int LABELS_CHARS_MAX = 1024;
@@ -58,18 +60,18 @@ public record HandshakeInfo(
     public enum Wish {
         /** No request: the node is a member, or only probes an address. */
         NOTHING(0),
-        /** To receive the log. */
+        /** The node asks to join as a learner. */
         LEARNER(1),
-        /** To receive the log, and to vote as soon as it holds it. */
+        /** The node asks to join, and to become a voter once it has caught up. */
         VOTER(2),
-        /** Readmission after a loss of data. The node neither votes nor leads until then. */
+        /** The node has lost its data and asks to be readmitted. Until then it neither votes nor leads. */
         AGAIN(3),
         /**
-         * To join as a learner. The node never had a log, but was taken for a member that has lost its data. It neither
-         * votes nor leads until it is admitted.
+         * The node asks to join as a learner. It never had a log, but a peer treats it as a member that has lost its
+         * data, so it neither votes nor leads until it is admitted.
          */
         LEARNER_ANEW(4),
-        /** Like {@link #LEARNER_ANEW}, and to vote once it has caught up. */
+        /** Like {@link #LEARNER_ANEW}, but the node asks to become a voter once it has caught up. */
         VOTER_ANEW(5);
 
         private final int code;
@@ -82,12 +84,12 @@ public record HandshakeInfo(
             return code;
         }
 
-        /** Returns whether the node is quarantined until it is admitted or readmitted. */
+        /** Returns whether the node must neither vote nor lead until the leader admits or readmits it. */
         public boolean again() {
             return this == AGAIN || anew();
         }
 
-        /** Returns whether the node is quarantined but was never a member with its current data. */
+        /** Returns whether the node is a new one that peers treat as a member that has lost its data. */
         public boolean anew() {
             return this == LEARNER_ANEW || this == VOTER_ANEW;
         }
@@ -102,7 +104,7 @@ public record HandshakeInfo(
             return this == VOTER || this == VOTER_ANEW;
         }
 
-        /** Returns {@link #NOTHING} for a code of a later version. */
+        /** Returns the constant for a wire code, or {@link #NOTHING} if the code is unknown. */
         static Wish of(long code) {
             for (Wish each : values()) {
                 if (each.code == code) {

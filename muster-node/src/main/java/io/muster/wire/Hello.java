@@ -35,13 +35,13 @@ public record Hello(
         long electionMillis,
         long schema,
         HandshakeInfo info) {
-    /** Lane of Raft messages. */
+    /** The {@code lane} value of a connection for Raft messages. */
     public static final int CONTROL = 0;
-    /** Lane of calls. */
+    /** The {@code lane} value of a connection for forwarded calls and snapshots. */
     public static final int BULK = 1;
-    /** No lane: the dialling side only wants to know who answers at an address. */
+    /** The {@code lane} value of a connection that only asks which node listens at an address. */
     public static final int PROBE = 2;
-    /** Longest node id and cluster name, in characters. */
+    /** The maximum length of a node id or cluster name, in characters. */
     public static final int NAME_MAX = 255;
 
     /** Validates the values, which may come from an untrusted peer. */

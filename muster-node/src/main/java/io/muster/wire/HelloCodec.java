@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
  */
 public final class HelloCodec {
-    /** Longest frame of a handshake, prefix included. */
+    /** The maximum size of a handshake frame, including its length prefix. */
     public static final int FRAME_BYTES_MAX = 4 << 10;
 
     private static final int KEYS_MAX = 64;
@@ -183,7 +183,7 @@ public final class HelloCodec {
         }
     }
 
-    /** Every known key with a Long, a String, a ClusterId, a list or a set. */
+    /** Reads the handshake map, decoding the values of known keys and skipping the others. */
     private static Map<String, Object> fields(Unpacker in) {
         int keys = in.map();
         if (keys > KEYS_MAX) {

@@ -7,11 +7,11 @@ import java.util.Arrays;
 
 /** Encodes and decodes connection control frames: keep-alives and the goodbye that gives the reason for a close. */
 public final class LinkFrames {
-    /** Bytes of a ping or a pong. */
+    /** The size of a ping or pong frame. */
     public static final int PING_BYTES = FrameKind.PING.headerBytes();
-    /** Longest text of a goodbye. */
+    /** The maximum size of the message in a goodbye frame, in bytes. */
     public static final int GOODBYE_TEXT_MAX = 512;
-    /** Longest goodbye. */
+    /** The maximum size of a goodbye frame. */
     public static final int GOODBYE_BYTES_MAX = FrameKind.GOODBYE.headerBytes() + GOODBYE_TEXT_MAX;
 
     private LinkFrames() {}
@@ -19,7 +19,7 @@ public final class LinkFrames {
     /**
      * Writes a ping at the position of a buffer.
      *
-     * @param nanos clock of the sender; the answer brings it back
+     * @param nanos the sender's clock, which the pong echoes
      * @param target big-endian buffer with {@link #PING_BYTES} left
      */
     public static void putPing(long nanos, ByteBuffer target) {
@@ -44,12 +44,9 @@ public final class LinkFrames {
     }
 
     /**
-     * The number in a ping or a pong; consumes the frame.
+     * Consumes a ping or pong frame, and returns its timestamp.
      *
-     * @param frame one whole frame
-     * @param limits the limits for its sizes and term
-     * @return the number
-     * @throws FrameException if it is no valid frame of the link
+     * @throws FrameException if the frame is invalid
      */
     public static long nanos(ByteBuffer frame, FrameLimits limits) {
         FrameCodec.checkWhole(frame, limits, FrameKind.Family.LINK);
@@ -62,8 +59,8 @@ public final class LinkFrames {
     /**
      * The peer's reason for closing a connection.
      *
-     * @param code number of the reason
-     * @param text what was found, in words for an operator; at most {@link #GOODBYE_TEXT_MAX} bytes, printable
+     * @param code the numeric code of the disconnect reason
+     * @param text a printable message for the operator, of at most {@link #GOODBYE_TEXT_MAX} bytes
      */
     public record Goodbye(int code, String text) {}
 
@@ -84,12 +81,9 @@ public final class LinkFrames {
     }
 
     /**
-     * Reads and consumes a goodbye.
+     * Decodes and consumes a goodbye frame. Control characters in its message are replaced, because it will be logged.
      *
-     * @param frame one whole frame
-     * @param limits the limits for its sizes and term
-     * @return the reason; control characters of the text are replaced, since it goes to a log
-     * @throws FrameException if it is no valid goodbye
+     * @throws FrameException if the frame is not a valid goodbye
      */
     public static Goodbye goodbye(ByteBuffer frame, FrameLimits limits) {
         FrameKind kind = FrameCodec.checkWhole(frame, limits, FrameKind.Family.LINK);

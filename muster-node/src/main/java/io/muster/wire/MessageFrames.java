@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Encodes and decodes the fields of each Raft message. {@link FrameCodec} does the checks common to all frames. */
 final class MessageFrames {
-    /** The common header fields of an append. */
+    /** The fields that all Raft messages share. */
     private record Head(int group, long from, long to, long term, long request) {}
 
     private MessageFrames() {}
@@ -227,7 +227,7 @@ final class MessageFrames {
         FixedPack.u32(frame);
         frame.get();
         int bytes = frame.getInt();
-        // Before the list is made: the count must be one that the bytes can hold.
+        // Check the count against the body size before allocating the list.
         if (count < 0 || (long) count * RecordFormat.HEADER > bytes || (count > 0) != (bytes > 0)) {
             throw new FrameException(
                     FrameException.Reason.BAD_VALUE,

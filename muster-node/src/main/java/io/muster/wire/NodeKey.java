@@ -13,10 +13,8 @@ public final class NodeKey {
     private NodeKey() {}
 
     /**
-     * Key of a node: the first 8 bytes of the SHA-256 of its id in UTF-8, without the top bit, so that it is positive.
+     * Returns the positive key of a node id: the first 8 bytes of its SHA-256 hash, with the sign bit cleared.
      *
-     * @param nodeId configured id, not blank
-     * @return a key above 0
      * @throws IllegalArgumentException if the id is blank or, with odds of one in 2^63, maps to 0
      */
     public static long of(String nodeId) {

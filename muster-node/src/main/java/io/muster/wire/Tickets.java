@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * of these fields has a big-endian u16 length. Text is UTF-8.
  */
 public record Tickets(String nodeId, Map<String, Payload> byName) {
-    /** The longest frame, which fits in the buffer of an established connection. */
+    /** The maximum size of a TICKETS frame, chosen to fit in a connection's receive buffer. */
     public static final int FRAME_BYTES_MAX = 64 << 10;
 
     static final int BODY_BYTES_MAX = FRAME_BYTES_MAX - FrameKind.HEADER_BYTES_MAX;
@@ -44,7 +44,7 @@ public record Tickets(String nodeId, Map<String, Payload> byName) {
                 .sum();
     }
 
-    /** Returns the frame, ready to be read. */
+    /** Encodes these tickets as a frame, in a buffer that is flipped for reading. */
     public ByteBuffer encode() {
         List<Payload> fields = fields(nodeId, byName);
         ByteBuffer body = ByteBuffer.allocate((int) bytes(fields));
