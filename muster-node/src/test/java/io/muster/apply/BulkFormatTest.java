@@ -46,7 +46,7 @@ class BulkFormatTest {
     @ValueSource(
             strings = {"", "00000000", "7fffffff00000000", "000000017fffffff", "00000001ffffffff", "000000010000000000"
             })
-    void aMalformedListNeverEntersTheLog(String hex) {
+    void aMalformedCommandListFailsTheEnvelopeCheck(String hex) {
         byte[] envelope = envelope(HexFormat.of().parseHex(hex));
         assertThrows(MalformedEnvelopeException.class, () -> Envelope.check(EntryKind.COMMAND, envelope));
     }
@@ -57,7 +57,7 @@ class BulkFormatTest {
     }
 
     @Test
-    void aSnapshotRemembersTheFirstBulkWrite() throws IOException {
+    void aSnapshotRecordsThatABulkWriteWasApplied() throws IOException {
         ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
         state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 1_000, 0), 1)));
         assertFalse(reloaded(state).hasAppliedBulk());

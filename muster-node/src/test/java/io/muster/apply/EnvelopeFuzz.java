@@ -54,7 +54,7 @@ public final class EnvelopeFuzz {
     }
 
     /**
-     * One input.
+     * Applies the entries in one fuzzer input to two replicas.
      *
      * @param input entries: a byte for the kind, two for the length, then the bytes
      */

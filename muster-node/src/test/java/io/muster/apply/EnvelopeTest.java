@@ -21,7 +21,7 @@ class EnvelopeTest {
     private static final byte[] COMMAND = {1, 2, 3};
 
     @Test
-    void commandsKeepTheirLayout() {
+    void commandEnvelopesHaveAStableByteLayout() {
         byte[] envelope = Envelope.command(ID, 0x21, new Envelope.Key("k\u00e9", 0x44, 0x55), COMMAND);
         assertEquals(
                 "00000000000000ff" + "01" + "01" + "0000000000001122" + "0000000000000033" + "0000000000000021"
@@ -34,7 +34,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void sessionsKeepTheirLayout() {
+    void sessionEnvelopesHaveAStableByteLayout() {
         assertEquals(
                 "0000000000000007" + "01" + "01" + "0000000000001122" + "0000000000000099" + "0000000000000088",
                 hex(Envelope.stamped(Envelope.open(0x1122, 0x99, 0x88), 7)));
@@ -60,7 +60,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void aCommandCannotAcknowledgeItself() {
+    void theAcknowledgedSequenceIsCappedAtTheSequenceOfTheCommand() {
         assertEquals(
                 0x33,
                 Envelope.decodeCommand(Payload.wrap(Envelope.command(ID, 1000, null, COMMAND)))
@@ -94,7 +94,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void badKeysAreRefusedAtTheCaller() {
+    void invalidIdempotencyKeysAreRejectedBeforeSubmission() {
         for (String key : new String[] {"", "x".repeat(256), "\u00e9".repeat(128), "\ud800"}) {
             assertThrows(
                     IllegalArgumentException.class,

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExactlyOnceTest {
     private static final int STEPS = 20_000;
 
-    /** One command as a client made it. */
+    /** A command that a client has submitted, with its envelope. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Call(
             CommandId id, byte[] envelope, @Nullable String key, String text) {}

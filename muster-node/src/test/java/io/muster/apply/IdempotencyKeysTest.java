@@ -21,7 +21,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void theSameKeyIsAnsweredFromAnySession() {
+    void aRepeatedKeyReturnsTheStoredResultInAnySession() {
         Applied first = journal.write(7, 1, 0, key("pay-9"), "pay");
         Applied other = journal.write(8, 1, 0, key("pay-9"), "pay");
         Applied same = journal.write(7, 2, 0, key("pay-9"), "pay");
@@ -33,7 +33,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void theSameKeyForOtherBytesIsAConflictAndAppliesNothing() {
+    void reusingAKeyForADifferentCommandIsAConflictAndAppliesNothing() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         assertEquals(
                 Applied.Kind.KEY_CONFLICT,
@@ -123,7 +123,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aKeyDoesNotAnswerStaleCommandsOrUnknownSessions() {
+    void staleCommandsAndUnknownSessionsAreRejectedEvenWithAKnownKey() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(7, 5, 5, null, "acknowledges all before");
         for (String command : new String[] {"pay", "other bytes"}) {

@@ -48,7 +48,7 @@ class MachineStateTest {
         machine.apply(machine.encode(command), new EntryContext(1, 1, "g", 1, 5, new CommandId(1, 1)));
     }
 
-    /** Needs nothing: its fields are its state. */
+    /** A state machine whose fields are saved automatically. */
     static final class Fields implements StateMachine<Line, Integer> {
         private final Map<String, List<Line>> lines = new TreeMap<>();
         private int total;
@@ -81,7 +81,7 @@ class MachineStateTest {
         assertEquals(6, copy.total);
     }
 
-    /** Writes and reads by itself; keeps immutable maps, so it can be frozen. */
+    /** A state machine with its own save and load methods. Its maps are immutable, so it supports freezing. */
     static class Own implements StateMachine<Line, Integer> {
         Map<String, Integer> counts = Map.of();
         final List<Line> lines = new ArrayList<>();
@@ -208,7 +208,7 @@ class MachineStateTest {
     }
 
     @Test
-    void mistakesInSaveAndLoadShowAtTheStart() {
+    void faultySaveAndLoadMethodsAreRejectedAtStartup() {
         assertEquals("Half: load is missing; override both", refused(new Half()));
         assertTrue(refused(with(in -> {})).endsWith("load has left 'one' unread"));
         assertTrue(refused(with(in -> in.value("two", String.class)))

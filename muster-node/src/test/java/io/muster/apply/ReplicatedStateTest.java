@@ -72,7 +72,7 @@ class ReplicatedStateTest {
 
     @Test
     @Tag("S20")
-    void replicasThatAppliedTheSameAgreeAtEachIndex() {
+    void replicasWithTheSameLogHaveEqualDigestsAtEachIndex() {
         Journal one = new Journal();
         one.open(7);
         Journal other = new Journal();
@@ -90,7 +90,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void anyDifferenceShowsInTheDigest() {
+    void anyDifferenceInTheAppliedEntriesChangesTheDigest() {
         List<Long> digests = new ArrayList<>();
         for (int variant = 0; variant < 7; variant++) {
             Journal journal = new Journal();
@@ -108,7 +108,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void aDivergedResultOrStateShowsThoughTheLogIsEqual() {
+    void aDivergedResultOrStateChangesTheDigestDespiteEqualLogs() {
         long honest = digestWith((command, context) -> new byte[] {1}, 0);
         assertEquals(honest, digestWith((command, context) -> new byte[] {1}, 0));
         assertNotEquals(honest, digestWith((command, context) -> new byte[] {2}, 0));
@@ -134,7 +134,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void theContextIsAFunctionOfTheLog() {
+    void theApplyContextDependsOnlyOnTheLog() {
         Journal one = new Journal();
         Journal other = new Journal();
         for (Journal journal : new Journal[] {one, other}) {
@@ -164,7 +164,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void idsAreOfVersionSevenAndNeverRepeat() {
+    void generatedUuidsAreVersionSevenAndUnique() {
         Journal journal = new Journal();
         journal.open(7);
         List<UUID> ids = new ArrayList<>();

@@ -87,7 +87,7 @@ class SavedStateTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     @Tag("O9")
     @Tag("MU69")
-    void aRestoredStateGivesTheSameAnswersAndDigestsEverAfter(long seed) throws IOException {
+    void aRestoredStateGivesTheSameResultsAndDigestsAsTheOriginal(long seed) throws IOException {
         History history = new History(seed);
         SplittableRandom random = new SplittableRandom(-seed);
         ReplicatedState original = new ReplicatedState("g", new Tally(false), SMALL);
@@ -258,7 +258,7 @@ class SavedStateTest {
         }
     }
 
-    /** Gives some bytes one by one, then fails. */
+    /** A stream that returns a number of bytes one at a time, and then throws. */
     private static final class FailingAfter extends InputStream {
         private final byte[] bytes;
         private final IOException failure;
@@ -287,7 +287,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aHandlerMustReadAllThatItWrote() throws IOException {
+    void loadingFailsUnlessTheHandlerReadsAllOfItsSavedBytes() throws IOException {
         byte[] bytes = saved(new ReplicatedState("g", new Tally(false), SMALL));
         CommandHandler lazy = new CommandHandler() {
             @Override

@@ -16,7 +16,7 @@ class SessionsTest {
 
     @Test
     @Tag("MU70")
-    void aCommandThatIsInTheLogTwiceIsAppliedOnceAndAnsweredAlike() {
+    void aDuplicateCommandIsAppliedOnceAndReturnsTheSameResult() {
         journal.open(7);
         Applied first = journal.write(7, 1, "add");
         Applied other = journal.write(7, 2, "other");
@@ -32,7 +32,7 @@ class SessionsTest {
     }
 
     @Test
-    void equalBytesUnderAnotherIdAreAnotherCommand() {
+    void equalCommandsWithDifferentIdsAreBothApplied() {
         journal.open(7);
         journal.open(8);
         journal.write(7, 1, "add");
@@ -152,7 +152,7 @@ class SessionsTest {
     }
 
     @Test
-    void renewalCountsAsActivity() {
+    void renewingASessionPostponesItsExpiry() {
         journal.open(7);
         journal.open(8, 1000 * MINUTE);
         for (int i = 0; i < 5; i++) {
@@ -165,7 +165,7 @@ class SessionsTest {
     }
 
     @Test
-    void logTimeDoesNotFollowAClockBackwards() {
+    void logTimeDoesNotDecreaseWhenTheLeaderClockGoesBack() {
         journal.open(7);
         journal.now -= 1000 * MINUTE;
         journal.write(7, 1, "a");

@@ -166,7 +166,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void anExceptionThatTheCallerDoesNotKnowKeepsItsName() {
+    void anUndeclaredExceptionIsReportedWithItsClassName() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         TypedStateMachine stranger = TypedStateMachine.of(new Far());
         CommandResult overdrawn = apply(ledger, new Post("x", -4));
@@ -208,7 +208,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void erasedTypesAreExplained() {
+    void erasedTypeArgumentsAreRejectedWithAnExplanation() {
         StateMachine<String, String> lambda = (command, context) -> command;
         for (StateMachine<?, ?> erased : List.of(lambda, new Generic<String>())) {
             IllegalArgumentException e =
@@ -218,7 +218,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void typesWithoutEncodingAreAllNamed() {
+    void theErrorNamesEveryTypeThatCannotBeEncoded() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> TypedStateMachine.of(new Open()));
         assertTrue(e.toString().contains("Open: command") && e.toString().contains("Open: result"), e.toString());

@@ -51,14 +51,14 @@ class AuthenticatorChainTest {
     }
 
     @Test
-    void nullIsAFailure() {
+    void anAuthenticatorThatReturnsNullFailsWithAWarning() {
         AuthenticatorChain chain = chain(peer -> null);
         assertThrows(CompletionException.class, () -> chain.authenticate(NONE).join());
         assertTrue(chain.warning().contains("returned null"), chain.warning());
     }
 
     @Test
-    void aFailingSourceKeepsItsLastTicketsAndDoesNotAffectOthers() {
+    void aFailingAuthenticatorKeepsItsLastTicketsAndDoesNotAffectOthers() {
         Iterator<Map<String, byte[]>> once = List.of(Map.of("a", new byte[1])).iterator();
         AuthenticatorChain chain = chain(
                 new Supplying(once::next),

@@ -85,14 +85,14 @@ class JwtAuthenticatorTest {
             max-lifetime       | 2m            | 'sub':'n2','iat':80         | 'sub':'n2','iat':79
             max-age            | 1m            | 'sub':'n2','iat':41         | 'sub':'n2','iat':40
             """)
-    void eachKeyAcceptsAndRefuses(String key, String value, String good, String bad) throws Exception {
+    void eachClaimSettingAcceptsMatchingTokensAndRefusesOthers(String key, String value, String good, String bad) throws Exception {
         keys.put(JWT + key, value);
         assertInstanceOf(Accepted.class, check("'exp':200," + good));
         assertInstanceOf(Refused.class, check("'exp':200," + bad));
     }
 
     @Test
-    void aTokenWithoutExpiryNeedsAKey() throws Exception {
+    void aTokenWithoutExpiryIsAcceptedOnlyIfConfigured() throws Exception {
         assertInstanceOf(Refused.class, check("'sub':'n2'"));
         keys.put(JWT + "allow-non-expiring", "true");
         assertInstanceOf(Accepted.class, check("'sub':'n2'"));
@@ -127,7 +127,7 @@ class JwtAuthenticatorTest {
 
     @Test
     @Tag("deep")
-    void aNodeKnowsItsOwnClaimsFromTheStartAndFollowsItsFiles() throws Exception {
+    void aNodeHasItsOwnClaimsAtStartupAndReloadsChangedFiles() throws Exception {
         keys.put("muster.auth.secret", SECRET);
         file("revoked-file", "");
         try (MusterNode node = start()) {

@@ -79,7 +79,7 @@ class JwtVerifierTest {
 
     @ParameterizedTest
     @ValueSource(ints = {256, 384, 512})
-    void verifiesWithSecrets(int bits) throws Exception {
+    void verifiesTokensSignedWithHmacSecrets(int bits) throws Exception {
         String jwk = "{\"kty\":\"oct\",\"k\":\"" + Issuer.encode(SECRET.getBytes(UTF_8)) + "\"}";
         for (String keys : List.of("z".repeat(64) + "\r\n" + SECRET + "\r\n", jwk)) {
             JwtVerifier verifier = verifier(keys, ANY);
@@ -102,7 +102,7 @@ class JwtVerifierTest {
             {'alg':'none','alg':'ES256'}  | not a JWT
             []                            | not a JWT
             """)
-    void refusesHeaders(String header, String cause) throws Exception {
+    void refusesTokensWithUnacceptableHeaders(String header, String cause) throws Exception {
         Issuer issuer = new Issuer();
         refuses(verifier(issuer.jwk("k"), ANY), issuer.sign(header, CLAIMS), cause);
     }
@@ -122,12 +122,12 @@ class JwtVerifierTest {
             'iss':'a','aud':'x','iat':1061,'exp':1100           | not valid before
             'iss':'a','aud':'x','iat':900,'nbf':1061,'exp':1100 | not valid before
             """)
-    void refusesClaims(String claims, String cause) throws Exception {
+    void refusesTokensWithInvalidClaims(String claims, String cause) throws Exception {
         refuses(verifier(SECRET, STRICT), Issuer.hmac(256, SECRET, "{" + claims + "}"), cause);
     }
 
     @Test
-    void returnsNestedClaimsAndTheEarlierOfExpiryAndAge() throws Exception {
+    void returnsNestedClaimsAndCapsTheExpiryAtTheMaximumAge() throws Exception {
         String token = Issuer.hmac(256, SECRET, "{'iss':'b','aud':['z','y'],'iat':900,'exp':1800,'k':{'pod':{'n':1}}}");
         JwtVerifier verifier = verifier(SECRET, STRICT);
         JwtVerifier.Verified verified = verifier.verify(token, NOW);
@@ -147,7 +147,7 @@ class JwtVerifierTest {
     }
 
     @Test
-    void refusesOtherText() throws Exception {
+    void refusesTextThatIsNotAJwt() throws Exception {
         for (String text : List.of("", "a.b", "a.b.c", "a.b.c.d.e", Issuer.unsigned("[".repeat(9000), "{}") + ".")) {
             refuses(verifier(SECRET, ANY), text, "not a JWT");
         }

@@ -38,7 +38,7 @@ class ReloadedFileTest {
     }
 
     @Test
-    void aSecondCallerDoesNotGetTheReplacedContent() {
+    void aConcurrentCallerWaitsForTheReloadAndGetsTheNewContent() {
         var unused = proceed.completeOnTimeout(true, 50, TimeUnit.MILLISECONDS);
         assertEquals("new", file.get());
     }

@@ -34,12 +34,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The types of ordinary DTOs: JDK values, JSON trees, immutable classes, and classes that are stored as JSON. */
+/** Tests the types of ordinary DTOs: JDK values, JSON trees, immutable classes, and classes that are stored as JSON. */
 @SuppressWarnings("JavaUtilDate")
 class ApplicationTypesTest {
     private final Codecs codecs = new Codecs(List.of());
 
-    /** Checks a command, a copy, a snapshot and the input of an operator, and returns the JSON. */
+    /** Checks that a value round-trips as a command, a copy, a snapshot and JSON input, and returns its JSON. */
     private <T> String survives(Class<T> type, T value) {
         TypeCodec<T> codec = codecs.of(type, "test");
         byte[] bytes = codec.encode(value);
@@ -60,7 +60,7 @@ class ApplicationTypesTest {
     record Offer(URI link, Currency currency, Locale locale, Date until) {}
 
     @Test
-    void jdkValuesAreBuiltIn() {
+    void commonJdkValueTypesNeedNoCustomCodec() {
         Offer offer = new Offer(URI.create("http://a/b"), Currency.getInstance("EUR"), Locale.UK, new Date(-1));
         assertEquals(
                 "{\"link\":\"http://a/b\",\"currency\":\"EUR\",\"locale\":\"en-GB\","
@@ -173,7 +173,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void aValueThatItsLibraryCannotReadIsRefusedAtTheCaller() {
+    void aValueThatTheJsonLibraryCannotReadBackFailsToEncode() {
         TypeCodec<OneWay> codec = codecs.of(OneWay.class, "test");
         String reason = assertThrows(NotEncodableException.class, () -> codec.encode(new OneWay(1, 2)))
                 .reason();
@@ -185,7 +185,7 @@ class ApplicationTypesTest {
     record Holder(@StoredAsJson List<Object> items) {}
 
     @Test
-    void aMemberOrAKeyNamesATypeThatCannotBeAnnotated() {
+    void aFieldAnnotationOrASettingStoresAThirdPartyTypeAsJson() {
         assertEquals("{\"items\":[1,\"a\"]}", survives(Holder.class, new Holder(List.of(1, "a"))));
         assertEquals(1, codecs.problems(Foreign.class, "test").size());
         Map<String, String> keys =

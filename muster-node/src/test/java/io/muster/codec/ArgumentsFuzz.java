@@ -38,8 +38,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arguments of commands, results that are exceptions, and values to skip: bytes are refused by a
- * {@link MalformedValueException}, or they are a value that can be encoded and comes back with the same digest.
+ * Fuzzes the decoding of arguments and exceptions, and the skipping of values. Each input must be rejected with a
+ * {@link MalformedValueException} or round-trip with the same digest.
  */
 public final class ArgumentsFuzz {
     private static final List<ArgumentsCodec> METHODS = List.of(
@@ -79,7 +79,7 @@ public final class ArgumentsFuzz {
     }
 
     /**
-     * One input.
+     * Decodes one fuzzer input.
      *
      * @param input number of a method, then its arguments
      */
@@ -118,7 +118,7 @@ public final class ArgumentsFuzz {
         throw new AssertionError("an exception of a known type comes back as one");
     }
 
-    /** A decoded value must round-trip, so a rejection here is a failure of the test. */
+    /** Encodes and decodes arguments that were already decoded once, and fails the test if they are rejected. */
     private static @Nullable Object[] again(ArgumentsCodec method, @Nullable Object[] arguments) {
         try {
             return method.decode(method.encode(arguments));

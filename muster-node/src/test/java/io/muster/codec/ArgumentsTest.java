@@ -78,7 +78,7 @@ class ArgumentsTest {
 
     /** The state digest includes the results of writes. */
     @Test
-    void equalResultsAreEqualBytesToo() {
+    void equalResultsEncodeToEqualBytesRegardlessOfSetOrder() {
         TypeCodec<Object> results = new Codecs(List.of()).of(types()[0], "Test.held: result");
         assertArrayEquals(results.encode(set(16)), results.encode(set(1024)));
     }

@@ -42,7 +42,7 @@ class CodecProblemsTest {
     record Basket(Optional<Order> order, Thread worker, Map<String, ? super Integer> rest, Object any) {}
 
     @Test
-    void thePathLeadsToTheTypeThatIsWrong() {
+    void aProblemIncludesThePathToTheUnsupportedType() {
         single(Order.class, Kind.OPEN_TYPE, "Order.lines: List<Object>");
         NotEncodableException e = assertThrows(
                 NotEncodableException.class, () -> codecs.of(Order.class, "Stock.receive: parameter order"));
@@ -67,7 +67,7 @@ class CodecProblemsTest {
 
     @Test
     @SuppressWarnings("rawtypes")
-    void openTypes() {
+    void typesWithoutAKnownConcreteClassAreReported() {
         single(Object.class, Kind.OPEN_TYPE, "Object");
         single(List.class, Kind.OPEN_TYPE, "List");
         single(new TypeOf<List<?>>() {}.type(), Kind.OPEN_TYPE, "List<?>");
@@ -90,7 +90,7 @@ class CodecProblemsTest {
     non-sealed interface Rest extends HalfOpen {}
 
     @Test
-    void aTypeVariableOfAMethodIsOpen() throws NoSuchMethodException {
+    void aTypeVariableOfAMethodIsReportedAsUnsupported() throws NoSuchMethodException {
         Method method = Generic.class.getDeclaredMethod("put", Object.class);
         single(method.getGenericParameterTypes()[0], Kind.OPEN_TYPE, "T");
     }
@@ -100,12 +100,12 @@ class CodecProblemsTest {
     }
 
     @Test
-    void aBoundedWildcardIsItsBound() {
+    void aBoundedWildcardIsTreatedAsItsUpperBound() {
         assertEquals(List.of(), problems(new TypeOf<List<? extends Samples.Figure>>() {}.type()));
     }
 
     @Test
-    void resourcesAndJdkClassesOutsideTheTable() {
+    void resourcesAndUnsupportedJdkClassesAreReported() {
         single(Thread.class, Kind.NOT_ENCODABLE, "Thread");
         single(new TypeOf<Class<String>>() {}.type(), Kind.NOT_ENCODABLE, "Class<String>");
         single(InputStream.class, Kind.NOT_ENCODABLE, "InputStream");
@@ -146,7 +146,7 @@ class CodecProblemsTest {
         }
     }
 
-    @SuppressWarnings("ClassCanBeStatic") // that is the mistake
+    @SuppressWarnings("ClassCanBeStatic") // the mistake under test
     final class Inner {
         int value = problems(int.class).size();
     }
@@ -169,7 +169,7 @@ class CodecProblemsTest {
         int name;
     }
 
-    @SuppressWarnings("HidingField") // that is the mistake
+    @SuppressWarnings("HidingField") // the mistake under test
     static final class Child extends Mother {
         int name;
     }
@@ -183,7 +183,7 @@ class CodecProblemsTest {
     record Grow<T>(T value, List<Grow<List<T>>> next) {}
 
     @Test
-    void parametersAreNamed() throws NoSuchMethodException {
+    void aProblemNamesTheMethodParameter() throws NoSuchMethodException {
         Method method = Shop.class.getDeclaredMethod("receive", String.class, Order.class);
         NotEncodableException e = assertThrows(
                 NotEncodableException.class,

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class CollectionFormsTest {
     record Book(Map<Long, String> bids, Map<Long, String> asks) {}
 
-    /** A class with an order of its own. */
+    /** A class whose constructor creates a map with a custom comparator. */
     static final class Ranking {
         private final SortedMap<String, Integer> ranks = new TreeMap<>(Comparator.comparing(String::length));
         private Map<String, Integer> plain = new TreeMap<>();
@@ -60,7 +60,7 @@ class CollectionFormsTest {
         return out.toByteArray();
     }
 
-    /** A state read from the bytes of another one, which must give the same bytes. */
+    /** Saves and restores a state, and checks that the copy encodes to the same bytes. */
     private static State copy(LiveState live) {
         State copy = new State();
         LiveState other = STATE.of(copy);

@@ -89,7 +89,7 @@ class DigestTest {
     }
 
     @Test
-    void aWiderNumberHasTheSameDigest() {
+    void wideningANumericTypeKeepsTheDigest() {
         assertEquals(
                 Samples.codec(int.class).digest(-7), Samples.codec(long.class).digest(-7L));
     }
@@ -116,7 +116,7 @@ class DigestTest {
         }
     }
 
-    /** Enums as hash keys and immutable sets iterate in another order in each JVM. */
+    /** Computes the lines that two JVMs compare, from collections whose iteration order differs between JVMs. */
     private static List<String> run() {
         List<String> lines = new ArrayList<>();
         Map<Color, Set<String>> byColor = new HashMap<>();
@@ -136,13 +136,13 @@ class DigestTest {
         return lines;
     }
 
-    /** The other process. */
+    /** The main class of the second JVM. */
     static final class Other {
         private Other() {}
 
         /** Prints its digests. */
         public static void main(String[] arguments) {
-            // Identity hashes depend on how many were drawn before: draw some.
+            // Shift the sequence of identity hashes, so that they differ from those of the parent JVM.
             for (int i = 0; i < 1000; i++) {
                 System.identityHashCode(new Object());
             }

@@ -122,7 +122,7 @@ class EvolutionTest {
         int retries = 1;
     }
 
-    /** As on a replica that makes the object anew while it applies the log. */
+    /** The result must match a replica that constructs the object while it replays the log. */
     @Test
     void missingFieldsKeepTheirInitialValues() {
         Settings read = reread(Retries.class, new Retries(), Settings.class);
@@ -131,7 +131,7 @@ class EvolutionTest {
     }
 
     @Test
-    void anUnknownEnumConstantIsNamed() {
+    void anUnknownEnumConstantIsRejectedWithItsName() {
         enum Before {
             RED,
             PURPLE

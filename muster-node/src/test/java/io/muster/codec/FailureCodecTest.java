@@ -50,7 +50,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aCheckedExceptionWithFieldsIsBuiltByTheConstructorThatNamesThem() {
+    void aCheckedExceptionIsRebuiltByTheConstructorThatMatchesItsFields() {
         OutOfStock back = through(codec(OutOfStock.class), new OutOfStock("A1", 3));
         assertEquals("A1", back.sku);
         assertEquals(3, back.have);
@@ -79,7 +79,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void otherTypesArriveAsNameAndMessage() {
+    void undeclaredExceptionsDecodeToTheirClassNameAndMessage() {
         FailureCodec codec = codec();
         UnknownFailure failure = new UnknownFailure(OutOfStock.class.getName(), "only 3 of A1");
         assertEquals(failure, codec.decode(codec.encode(new OutOfStock("A1", 3))));
@@ -89,7 +89,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aSubclassOfADeclaredTypeIsNotThatType() {
+    void anUndeclaredSubclassDecodesAsAnUnknownFailure() {
         FailureCodec codec = codec(IOException.class);
         assertEquals("x", through(codec, new IOException("x")).getMessage());
         assertInstanceOf(UnknownFailure.class, codec.decode(codec.encode(new java.io.FileNotFoundException("x"))));
@@ -126,7 +126,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void theSubclassesOfASealedDeclaredTypeAreKnown() {
+    void theSubclassesOfADeclaredSealedExceptionAreRebuilt() {
         FailureCodec codec = codec(Rejected.class);
         assertEquals(9, through(codec, new TooLarge("big").limit(9)).limit, "fields are set afterwards");
         assertEquals("too late", through(codec, new TooLate()).getMessage());
@@ -149,7 +149,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void theConstructorThatBringsTheMessageBackIsPreferred() {
+    void theConstructorThatReproducesTheMessageIsPreferred() {
         FailureCodec codec = codec(Coded.class);
         Coded worded = through(codec, new Coded("in words"));
         assertEquals("in words", worded.getMessage());
@@ -165,7 +165,7 @@ class FailureCodecTest {
         }
     }
 
-    /** No parameter is named like the field, as in a class compiled without parameter names. */
+    /** An exception with no constructor parameter named like its field, as if compiled without parameter names. */
     static final class SeatTaken extends Exception {
         private static final long serialVersionUID = 1L;
         private final String seat;
@@ -188,7 +188,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aStatusIsAFieldThatDecodingSkips() {
+    void aStoredHttpStatusDoesNotAffectTheDecodedException() {
         FailureCodec codec = codec(OutOfStock.class);
         byte[] bytes = codec.encode(new OutOfStock("A1", 3), 409);
         assertEquals(409, FailureCodec.summary(bytes).status());
@@ -227,7 +227,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void whatCannotBeRebuiltIsReportedAtDeployment() {
+    void exceptionTypesThatCannotBeRebuiltAreReportedAtDeployment() {
         List<CodecProblem> problems = codec(Hard.class, Odd.class).problems();
         assertEquals(
                 List.of(
@@ -305,7 +305,7 @@ class FailureCodecTest {
         assertEquals("/ by zero", FailureText.message(thrownBy(() -> Math.floorDiv(1, Integer.parseInt("0")))));
     }
 
-    @SuppressWarnings("NullAway") // that is the mistake
+    @SuppressWarnings("NullAway") // the mistake under test
     private static String nothing() {
         return null;
     }

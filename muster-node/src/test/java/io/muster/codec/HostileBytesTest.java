@@ -43,7 +43,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void announcedCountsAreComparedWithTheBytesThatRemain() {
+    void elementCountsThatExceedTheInputAreRejected() {
         TypeCodec<List<Integer>> list = new TypeOf<List<Integer>>() {}.codec();
         assertEquals(5, refused(list, 0xdd, 0x80, 0, 0, 0).position());
         assertEquals(5, refused(list, 0xdd, 0x7f, 0xff, 0xff, 0xff).position());
@@ -59,7 +59,7 @@ class HostileBytesTest {
 
     @Test
     void nestedFalseCountsCauseNoLargeAllocation() {
-        // Each level claims as many elements as bytes remain; room for all of them at each level would be gigabytes.
+        // Each level claims as many elements as bytes remain, so allocating by the counts would take gigabytes.
         record Nest(Nest[] inner) {}
         TypeCodec<Nest> codec = Samples.codec(Nest.class);
         int size = 8 << 20;
@@ -81,7 +81,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void depthIsLimitedWhateverNests() {
+    void theDepthLimitAppliesToEveryKindOfNesting() {
         byte[] arrays = new byte[100_000];
         Arrays.fill(arrays, (byte) 0x91);
         record Empty() {}
@@ -175,7 +175,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void noClassIsLoadedBecauseBytesNameIt() {
+    void aClassNamedInTheInputIsNeverLoaded() {
         byte[] bytes = bytes(out -> {
             out.array(2);
             out.string("io.muster.codec.HostileBytesTest$Trap");

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Values as JSON, with and without their classes, and the input of operators. */
+/** Tests the conversion of values to JSON, with and without their classes, and from JSON input. */
 class JsonViewTest {
     private static final String NUMBER = "4111111111111111";
     private static final String SHOWN = "{\"id\":\"123e4567-e89b-12d3-a456-426614174000\","
@@ -54,7 +54,7 @@ class JsonViewTest {
     }
 
     @Test
-    void aValueLooksTheSameWithAndWithoutItsClass() {
+    void typedAndUntypedDecodingGiveTheSameJson() {
         byte[] bytes = orders.encode(order);
         assertEquals(SHOWN, orders.toJson(bytes, Set.of()));
         assertEquals(SHOWN, UntypedJson.of(bytes, orders.sensitiveFields()));
@@ -62,7 +62,7 @@ class JsonViewTest {
     }
 
     @Test
-    void anotherVersionOfAClassIsMaskedByTheDescriptions() {
+    void sensitiveFieldsStayMaskedInAnotherVersionOfTheClass() {
         record OldCard(String holder, String number, int expiry) {}
         TypeCodec<OldCard> older = codecs.of(OldCard.class, "card");
         byte[] bytes = older.encode(new OldCard("Ann", NUMBER, 2030));

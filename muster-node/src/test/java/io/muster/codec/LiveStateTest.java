@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The state of an object, written and read back into the same object or into another one. */
+/** Tests saving the fields of an object and restoring them into the same or another object. */
 class LiveStateTest {
     /** Remembers the three keys used last. */
     static final class Recent extends LinkedHashMap<String, Integer> {
@@ -224,7 +224,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aDeepValueThatWasAnArgumentCanBeSaved() {
+    void aValueAtTheDepthLimitForArgumentsCanBeSaved() {
         class Deep {
             Samples.@Nullable Chain chain;
         }
@@ -260,7 +260,7 @@ class LiveStateTest {
 
     /** A replacement bean declares the old bean name, but the ids of its fields contain the new class name. */
     @Test
-    void aRenamedClassKeepsWhatItsFieldsHeld() {
+    void aRenamedClassKeepsItsFieldValues() {
         Account account = new Account();
         account.balance = 5;
         account.owner = "ann";
@@ -293,12 +293,12 @@ class LiveStateTest {
         final Map<String, Integer> entries = new HashMap<>();
     }
 
-    @SuppressWarnings("HidingField") // users may
+    @SuppressWarnings("HidingField") // applications may hide fields
     static final class Payments extends Ledger {
         final List<Integer> entries = new ArrayList<>();
     }
 
-    @SuppressWarnings("HidingField") // users may
+    @SuppressWarnings("HidingField") // applications may hide fields
     static final class Invoices extends Ledger {
         final List<Integer> entries = new ArrayList<>();
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which fields of a bean are state, and their digest. */
+/** Tests which fields of a bean count as state, and their digest. */
 class ObjectStateTest {
     private static boolean isState(Field field) {
         return Arrays.stream(field.getAnnotations())
@@ -67,7 +67,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void stateIsWhatIsNeitherStaticTransientInjectedNorConstant() {
+    void staticTransientInjectedAndConstantFieldsAreNotState() {
         ObjectState state = state(Stock.class);
         assertEquals(List.of(), state.problems());
         assertEquals(
@@ -164,13 +164,13 @@ class ObjectStateTest {
         }
     }
 
-    @SuppressWarnings("HidingField") // that is the mistake
+    @SuppressWarnings("HidingField") // the mistake under test
     static final class Same extends Outer1.Same {
         int value;
     }
 
     @Test
-    void twoFieldsOfOneIdAreReported() {
+    void twoFieldsWithTheSameClassAndFieldNameAreReported() {
         CodecProblem problem = state(Same.class).problems().get(0);
         assertEquals(Kind.DUPLICATE_SIMPLE_NAME, problem.kind());
         assertEquals("Same.value", problem.path());

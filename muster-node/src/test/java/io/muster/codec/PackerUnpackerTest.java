@@ -14,7 +14,7 @@ import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 import org.msgpack.core.MessageUnpacker;
 
-/** Our own writer and reader of MessagePack, compared with the reference implementation in both directions. */
+/** Compares Muster's MessagePack writer and reader with the reference implementation in both directions. */
 class PackerUnpackerTest {
     private static final long[] EDGES = {
         0,
@@ -47,7 +47,7 @@ class PackerUnpackerTest {
     };
 
     @Test
-    void writesIntegersLikeTheReference() throws IOException {
+    void writesIntegersLikeTheReferenceImplementation() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 10_000; i++) {
             long value = i < EDGES.length ? EDGES[i] : random.nextLong() >> random.nextInt(64);
@@ -62,7 +62,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void writesStringsLikeTheReference() throws IOException {
+    void writesStringsLikeTheReferenceImplementation() throws IOException {
         SplittableRandom random = new SplittableRandom(2);
         for (int length : new int[] {0, 1, 15, 31, 32, 127, 255, 256, 4000, 65535, 65536, 100_000}) {
             for (int alphabet : new int[] {0x80, 0x800, 0xd800, 0x110000}) {
@@ -90,7 +90,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void writesBytesFloatsAndHeadsLikeTheReference() throws IOException {
+    void writesBytesFloatsAndContainerHeadersLikeTheReferenceImplementation() throws IOException {
         Packer out = new Packer();
         MessageBufferPacker reference = MessagePack.newDefaultBufferPacker();
         for (int length : new int[] {0, 1, 255, 256, 65535, 65536}) {
@@ -126,7 +126,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void skipsEveryFormatOfTheReference() throws IOException {
+    void skipsValuesOfEveryMessagePackFormat() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 500; round++) {
             MessageBufferPacker reference = MessagePack.newDefaultBufferPacker();
@@ -189,7 +189,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void namesThePositionAndTheFormatItDidNotExpect() {
+    void anUnexpectedFormatIsReportedWithItsPosition() {
         Packer out = new Packer();
         out.integer(1000);
         out.string("text");
@@ -215,7 +215,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void growsUpToItsLimitAndNoFurther() {
+    void thePackerGrowsOnlyUpToItsSizeLimit() {
         Packer out = new Packer();
         byte[] mebibyte = new byte[1 << 20];
         NotEncodableException e = assertThrows(NotEncodableException.class, () -> {

@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Values of one large type, drawn from a seed: the same seed gives the same values on every JVM. */
+/** Generates random values of one large type. The same seed gives the same values on every JVM. */
 final class RandomValues {
     private final SplittableRandom random;
 
@@ -40,7 +40,7 @@ final class RandomValues {
         this.random = random;
     }
 
-    /** One component for most rows of the table. All components have a usable {@code equals}. */
+    /** A record with a component for most supported types. All components have a usable {@code equals}. */
     record Everything(
             int number,
             long wide,
@@ -64,7 +64,7 @@ final class RandomValues {
             LinkedHashMap<Color, Long> linked,
             EnumMap<Color, Set<BigInteger>> byColor) {}
 
-    /** A value with hash collections in it, whose history differs from draw to draw. */
+    /** Returns a random value that contains hash collections with varying insertion histories. */
     Everything everything() {
         EnumMap<Color, Set<BigInteger>> byColor = new EnumMap<>(Color.class);
         for (Color color : some(this::color)) {
@@ -152,7 +152,7 @@ final class RandomValues {
         return new Tree(text(), depth == 0 ? List.of() : some(() -> tree(depth - 1)));
     }
 
-    /** The same elements in another order. */
+    /** Returns the elements in a random order. */
     <T> List<T> shuffled(List<T> elements) {
         List<T> rest = new ArrayList<>(elements);
         Deque<T> drawn = new ConcurrentLinkedDeque<>();

@@ -16,7 +16,7 @@ import org.msgpack.core.MessagePack;
 import org.msgpack.core.MessageUnpacker;
 import org.msgpack.value.Value;
 
-/** Properties that hold for any value, on values drawn from fixed seeds. */
+/** Checks properties of the codec on random values from fixed seeds. */
 @Tag("deep")
 class RandomValuesTest {
     private static final int ROUNDS = 2_000;
@@ -36,7 +36,7 @@ class RandomValuesTest {
     }
 
     @Test
-    void theReferenceReadsWhatWeWriteAndWritesItTheSame() throws IOException {
+    void theReferenceImplementationReencodesValuesToTheSameBytes() throws IOException {
         for (int seed = 0; seed < ROUNDS; seed++) {
             int of = seed;
             byte[] bytes = codec.encode(new RandomValues(new SplittableRandom(seed)).everything());

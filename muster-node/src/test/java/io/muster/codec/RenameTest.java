@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
-/** Renamed and removed members. The old and the new version of a type stand side by side. */
+/** Tests renamed and removed members, using an old and a new version of each type. */
 // the codec reads the members, and both versions need the same names
 @SuppressWarnings({"UnusedVariable", "SameNameButDifferent"})
 class RenameTest {
@@ -122,7 +122,7 @@ class RenameTest {
     }
 
     @Test
-    void everyNameIsRead() {
+    void aMemberIsDecodedUnderItsCurrentAndFormerNames() {
         record Middle(int total, New.Color color) {}
         record Plain(int amount, New.Color color) {}
         New.CreditCard expected = new New.CreditCard(5, New.Color.RED);
@@ -162,7 +162,7 @@ class RenameTest {
     }
 
     @Test
-    void aPlainRemovalWarnsOnce() {
+    void aRemovedMemberWithoutAnAnnotationLogsOneWarning() {
         record Shrunk(Old.Color color) {}
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger("io.muster.codec");

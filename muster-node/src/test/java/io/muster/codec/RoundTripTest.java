@@ -99,7 +99,7 @@ class RoundTripTest {
     }
 
     @Test
-    void numbersAndWrappers() {
+    void primitivesAndWrappersRoundTrip() {
         same(boolean.class, List.of(true, false));
         same(Boolean.class, List.of(true, false));
         same(byte.class, List.of(Byte.MIN_VALUE, (byte) 0, Byte.MAX_VALUE));
@@ -120,7 +120,7 @@ class RoundTripTest {
     }
 
     @Test
-    void stringsBytesAndBigNumbers() {
+    void stringsBytesAndBigNumbersRoundTrip() {
         same(String.class, List.of("", "plain", "h\u00e6lvete", "\u4e2d\u6587", "\ud83d\ude00", "x".repeat(100_000)));
         TypeCodec<byte[]> bytes = Samples.codec(byte[].class);
         assertArrayEquals(new byte[] {1, -1}, decode(bytes, bytes.encode(new byte[] {1, -1})));
@@ -130,7 +130,7 @@ class RoundTripTest {
     }
 
     @Test
-    void datesAndTimes() {
+    void datesAndTimesRoundTrip() {
         same(Instant.class, List.of(Instant.EPOCH, Instant.MIN, Instant.MAX, Instant.ofEpochSecond(-1, 999_999_999)));
         same(Duration.class, List.of(Duration.ZERO, Duration.ofNanos(-1), Duration.ofSeconds(Long.MAX_VALUE)));
         same(LocalDate.class, List.of(LocalDate.MIN, LocalDate.MAX, LocalDate.of(2024, 2, 29)));
@@ -155,14 +155,14 @@ class RoundTripTest {
     }
 
     @Test
-    void enumsByNameAlsoWithBodies() {
+    void enumConstantsAreEncodedByNameEvenIfTheyHaveBodies() {
         same(Color.class, List.of(Color.RED, Color.GREEN, Color.BLUE));
         byte[] bytes = Samples.codec(Color.class).encode(Color.GREEN);
         assertEquals("GREEN", new Unpacker(bytes).string());
     }
 
     @Test
-    void voidIsNil() {
+    void voidIsEncodedAsNil() {
         TypeCodec<Object> codec = new Codecs().of(void.class, "Stock.clear");
         assertArrayEquals(new byte[] {(byte) 0xc0}, codec.encode(null));
         assertNull(codec.decode(new byte[] {(byte) 0xc0}));
@@ -170,7 +170,7 @@ class RoundTripTest {
     }
 
     @Test
-    void optionals() {
+    void optionalsRoundTrip() {
         TypeCodec<Optional<List<Integer>>> codec = new TypeOf<Optional<List<Integer>>>() {}.codec();
         assertEquals(Optional.of(List.of(1)), through(codec, Optional.of(List.of(1))));
         assertEquals(Optional.empty(), through(codec, Optional.empty()));
@@ -181,7 +181,7 @@ class RoundTripTest {
     }
 
     @Test
-    void arrays() {
+    void arraysRoundTrip() {
         int[][] numbers = {{1, 2}, {}, new int[5000]};
         TypeCodec<int[][]> ints = Samples.codec(int[][].class);
         assertTrue(Arrays.deepEquals(numbers, through(ints, numbers)));
@@ -193,7 +193,7 @@ class RoundTripTest {
     }
 
     @Test
-    void collectionInterfacesDecodeToTheirPromisedClasses() {
+    void collectionInterfacesDecodeToTheDocumentedClasses() {
         List<String> abc = List.of("c", "a", "b");
         assertEquals(
                 ArrayList.class,
@@ -253,7 +253,7 @@ class RoundTripTest {
 
     @Test
     @SuppressWarnings("JdkObsolete") // the one queue with nulls
-    void nullsInsideWhereTheTargetAllowsThem() {
+    void nullElementsAreAcceptedOnlyIfTheDecodedCollectionAllowsThem() {
         List<String> withNull = Arrays.asList("a", null);
         assertEquals(withNull, through(new TypeOf<List<String>>() {}.codec(), withNull));
         TypeCodec<Queue<String>> queue = new TypeOf<Queue<String>>() {}.codec();
@@ -262,7 +262,7 @@ class RoundTripTest {
     }
 
     @Test
-    void recordsByComponentNameThroughTheirConstructor() {
+    void recordsAreDecodedByComponentNameThroughTheirConstructor() {
         Order order = new Order(
                 "o-1",
                 new ArrayList<>(List.of(new Line("A", 2, new BigDecimal("9.90")))),
@@ -274,7 +274,7 @@ class RoundTripTest {
     }
 
     @Test
-    void genericAndRecursiveTypes() {
+    void genericAndRecursiveTypesRoundTrip() {
         Pair<Tree, Pair<Integer, Tree>> pair = new Pair<>(tree(4), new Pair<>(1, new Tree("leaf", List.of())));
         assertEquals(pair, through(new TypeOf<Pair<Tree, Pair<Integer, Tree>>>() {}.codec(), pair));
         Pair<String, Tree> other = new Pair<>("x", tree(1));
@@ -288,7 +288,7 @@ class RoundTripTest {
     }
 
     @Test
-    void sealedTypesBySimpleName() {
+    void sealedSubtypesAreIdentifiedByTheirSimpleName() {
         TypeCodec<Figure> codec = Samples.codec(Figure.class);
         Figure figure = new Path(List.of(new Circle(1), new Square(2), Color2.ANY, new Path(List.of(Color2.NONE))));
         assertEquals(figure, through(codec, figure));
@@ -300,7 +300,7 @@ class RoundTripTest {
     }
 
     @Test
-    void aSealedClassCanBeAValueItself() {
+    void anInstanceOfAConcreteSealedClassRoundTrips() {
         TypeCodec<Animal> codec = Samples.codec(Animal.class);
         Dog dog = new Dog();
         dog.name = "Rex";
@@ -313,7 +313,7 @@ class RoundTripTest {
     }
 
     @Test
-    void plainClassesWithPrivateConstructorAndFinalFields() {
+    void classesWithAPrivateConstructorAndFinalFieldsRoundTrip() {
         Account account = new Account("ann", 500);
         account.inherit(7);
         account.notes().add("first");
@@ -350,7 +350,7 @@ class RoundTripTest {
     }
 
     @Test
-    void argumentsByPosition() throws NoSuchMethodException {
+    void argumentsAreEncodedByPosition() throws NoSuchMethodException {
         var method = Shop.class.getDeclaredMethod("receive", String.class, List.class, int.class);
         Codecs codecs = new Codecs();
         String[] names = {"sku", "lines", "n"};
@@ -374,7 +374,7 @@ class RoundTripTest {
     }
 
     @Test
-    void aValueOfTheWrongClassIsRefusedWithItsPlace() {
+    void aValueOfTheWrongClassIsRejectedWithItsPath() {
         record Names(List<String> names) {}
         @SuppressWarnings({"unchecked", "rawtypes"})
         List<String> polluted = (List) List.of(1);

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Types that several tests share, and how to name a generic type in one line. */
+/** Types and helpers that the codec tests share. */
 final class Samples {
     private Samples() {}
 
@@ -96,7 +96,7 @@ final class Samples {
 
     record Failed<T>(String why) implements Outcome<T> {}
 
-    /** Sealed, but a class of its own as well. */
+    /** A sealed class that can also be instantiated. */
     static sealed class Animal permits Dog {
         String name = "";
 

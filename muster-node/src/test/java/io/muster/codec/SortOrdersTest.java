@@ -65,7 +65,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aComparatorThatWouldBeLostIsRefusedByName() {
+    void aComparatorThatWouldBeLostIsRejectedAndNamedInTheError() {
         assertRefused(
                 new Bids(filled(new TreeSet<>(Comparator.reverseOrder()))),
                 "Bids.values: a TreeSet with the comparator Comparator.reverseOrder()");
@@ -77,7 +77,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void argumentsAreRefusedUnlessTheyRepeatARecordedCall() {
+    void argumentsThatWouldLoseTheirOrderAreRejectedExceptInAReplay() {
         ArgumentsCodec codec = new Codecs(List.of()).arguments(new Type[] {Bids.class}, new String[] {"bids"}, "place");
         Object[] arguments = {new Bids(filled(new TreeSet<>(Comparator.reverseOrder())))};
         assertThrows(NotEncodableException.class, () -> codec.encode(arguments));
@@ -125,7 +125,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void theResultOfAWriteKeepsItsBytesAndIsRefusedByItsReader() {
+    void aResultThatLosesItsOrderIsEncodedButRejectedOnDecoding() {
         TreeSet<Integer> reversed = filled(new TreeSet<>(Comparator.reverseOrder()));
         TypeCodec<Bids> codec = codec(Bids.class);
         byte[] bytes = codec.encodeInAnyOrder(new Bids(reversed));

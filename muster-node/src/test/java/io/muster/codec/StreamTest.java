@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Values that go through a stream instead of one array. */
+/** Tests encoding to and decoding from streams. */
 class StreamTest {
     /** Returns a random number of bytes from each read. */
     private static final class Trickle extends InputStream {
@@ -44,7 +44,7 @@ class StreamTest {
     }
 
     @Test
-    void aStreamGetsTheSameBytesAndGivesTheSameValues() {
+    void streamsAndArraysEncodeAndDecodeIdentically() {
         TypeCodec<Everything> codec = Samples.codec(Everything.class);
         List<Everything> values = new ArrayList<>();
         ByteArrayOutputStream streamed = new ByteArrayOutputStream();

@@ -105,7 +105,7 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void srvRecords() throws Throwable {
+    void aClusterFormsThroughSrvRecords() throws Throwable {
         try (NameServer server = new NameServer()) {
             formAndMove(
                     node -> node.property("muster.discovery.srv", "_muster._tcp.test")
@@ -115,14 +115,14 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void file() throws Throwable {
+    void aClusterFormsThroughAPeerFile() throws Throwable {
         Path file = directory.resolve("peers");
         formAndMove(
                 node -> node.property("muster.discovery.file", file.toString()), () -> Files.write(file, addresses));
     }
 
     @Test
-    void multicast() throws Throwable {
+    void aClusterFormsThroughMulticast() throws Throwable {
         InetSocketAddress group = MulticastDiscoveryTest.group();
         formAndMove(
                 node -> node.property("muster.discovery.multicast", group.getHostString() + ":" + group.getPort())
@@ -133,7 +133,7 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void anImplementationThatFailsNowAndThen() throws Throwable {
+    void aClusterFormsThroughACustomDiscoveryThatFailsIntermittently() throws Throwable {
         formAndMove(
                 node -> {
                     AtomicInteger calls = new AtomicInteger();

@@ -49,7 +49,7 @@ class DiscoveryTest {
         return next(peers);
     }
 
-    /** One question, asked at the time it is due, and its answer. */
+    /** Advances the clock to the next lookup, waits for it, and returns the result of polling. */
     private @Nullable List<PeerAddress> next(Discovery asking) throws InterruptedException {
         now += PAUSE.toNanos();
         List<PeerAddress> atOnce = asking.poll(now);
@@ -63,13 +63,13 @@ class DiscoveryTest {
     }
 
     @Test
-    void everyAddressOfTheNameIsAPeerWithoutAnId() throws InterruptedException {
+    void eachAddressOfADnsNameIsReturnedWithoutANodeId() throws InterruptedException {
         records = List.of("10.0.0.2", "10.0.0.1", "10.0.0.1", "2001:db8:0:0:0:0:0:1");
         assertEquals(List.of(at("10.0.0.1"), at("10.0.0.2"), at("2001:db8:0:0:0:0:0:1")), next());
     }
 
     @Test
-    void onlyAChangeIsToldAndAnotherOrderIsNone() throws InterruptedException {
+    void pollReportsChangedAddressesButIgnoresTheirOrder() throws InterruptedException {
         records = List.of("10.0.0.1", "10.0.0.2");
         assertEquals(2, Objects.requireNonNull(next()).size());
         records = List.of("10.0.0.2", "10.0.0.1");
@@ -79,7 +79,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void emptyAnswerKeepsWhatIsKnown() throws InterruptedException {
+    void anEmptyLookupKeepsTheKnownAddresses() throws InterruptedException {
         records = List.of("10.0.0.1");
         next();
         records = List.of();
@@ -92,7 +92,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void isNotAskedMoreOftenThanThePauseSays() throws InterruptedException {
+    void lookupsRunAtMostOncePerPollInterval() throws InterruptedException {
         records = List.of("10.0.0.1");
         assertEquals(0, peers.untilNextNanos(now));
         next();
@@ -103,7 +103,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void hungResolverIsAskedOnceAndBlocksNobody() throws InterruptedException {
+    void aHungResolverIsCalledOnceAndDoesNotBlockPolling() throws InterruptedException {
         Semaphore hung = new Semaphore(0);
         Resolver slow = host -> {
             asked.incrementAndGet();
@@ -129,7 +129,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aFileIsReadAgainAndWhatIsWrongInItKeepsWhatIsKnown(@TempDir Path directory)
+    void aPeerFileIsRereadAndInvalidContentKeepsTheKnownAddresses(@TempDir Path directory)
             throws InterruptedException, IOException {
         Path file = directory.resolve("peers");
         Discovery reading = Discovery.inFile(file, PAUSE, answered::release);

@@ -49,7 +49,7 @@ class MulticastDiscoveryTest {
     }
 
     @Test
-    void staysClosed() throws IOException {
+    void discoverThrowsAfterClose() throws IOException {
         MulticastDiscovery discovery = new MulticastDiscovery(group(), "127.0.0.1", "lo", () -> now);
         discovery.close();
         assertThrows(IOException.class, () -> discovery.discover(node("ours", 1)));

@@ -31,7 +31,7 @@ final class CompactionTest {
         return new Write.CompactPrefix(group, index, new EntryId(index, term));
     }
 
-    /** Group 1 in all of about eight segments, group 2 in the first and in the fifth. */
+    /** Returns a log of about eight segments. Group 1 has entries in all, and group 2 in the first and the fifth. */
     private SegmentedLog longLog() {
         SegmentedLog log = Logs.open(device);
         write(log, append(2, 1, 3, 1), Logs.vote(2, 1, 4, 3));
@@ -255,7 +255,7 @@ final class CompactionTest {
             write(log, append(1, 5L * i + 601, 5L * i + 605, 2), compact(1, 5L * i + 603, 2));
             log.force();
         }
-        device.failWith((op, name) -> {}); // a start after a kill needs room for one segment
+        device.failWith((op, name) -> {}); // Recovery after a crash needs space for one segment.
         reopened();
     }
 

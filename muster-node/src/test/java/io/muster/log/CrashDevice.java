@@ -116,7 +116,7 @@ public final class CrashDevice implements LogDevice {
         fault = next;
     }
 
-    /** All operations of a kind fail from now on. */
+    /** Makes all later operations of a kind fail. */
     public void failAt(Op kind) {
         failWith((op, name) -> {
             if (op == kind) {
@@ -125,22 +125,22 @@ public final class CrashDevice implements LogDevice {
         });
     }
 
-    /** An operation that fails with an I/O error. */
+    /** Returns an I/O error with the given message. */
     public static UncheckedIOException refusal(String what) {
         return new UncheckedIOException(new IOException(what));
     }
 
-    /** Stops the machine at the n-th changing operation from now on. */
+    /** Schedules a crash after the given number of modifying operations. */
     public void crashAfter(int more) {
         crashAt = more == Integer.MAX_VALUE ? more : operations + more;
     }
 
-    /** Whether pages of a failed force count as clean afterwards, as on Linux: lost without another error. */
+    /** Sets whether a failed fsync marks its pages as clean, as on Linux, so that they are silently lost. */
     public void forgetOnFailedForce(boolean forget) {
         forgetOnFailedForce = forget;
     }
 
-    /** The machine stops and starts again; each unforced sector survives with a chance of {@code keepOf8} in 8. */
+    /** Simulates a power loss. Each unsynced sector survives with a probability of {@code keepOf8} in 8. */
     public void restart(RandomGenerator random, int keepOf8) {
         for (Change change : changes) {
             if (random.nextInt(8) < keepOf8) {
@@ -169,7 +169,7 @@ public final class CrashDevice implements LogDevice {
         return content(name).bytes;
     }
 
-    /** Replaces the content of a file, on the disk as well. */
+    /** Replaces both the cached and the durable content of a file. */
     public void replace(String name, byte[] bytes) {
         Content content = content(name);
         content.bytes = bytes.clone();
@@ -177,7 +177,7 @@ public final class CrashDevice implements LogDevice {
         content.dirty.clear();
     }
 
-    /** Takes a file away, from the disk as well. */
+    /** Removes a file durably. */
     public void lose(String name) {
         names.remove(name);
         durableNames.remove(name);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("deep")
 final class CrashHistoryTest {
-    /** More of them, for a long run, with {@code -Dmuster.log.histories=100000}. */
+    /** The number of random histories. For a long run, set {@code -Dmuster.log.histories=100000}. */
     private static final int HISTORIES = Integer.getInteger("muster.log.histories", 500);
 
     @Test

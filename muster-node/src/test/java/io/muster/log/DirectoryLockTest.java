@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node per data directory. */
+/** Checks that only one node can use a data directory. */
 final class DirectoryLockTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
@@ -90,7 +90,7 @@ final class DirectoryLockTest {
         assertFalse(java.nio.file.Files.isDirectory(file));
     }
 
-    /** The other process. */
+    /** The main class of a second process that tries to take the lock. */
     static final class Holder {
         private Holder() {}
 

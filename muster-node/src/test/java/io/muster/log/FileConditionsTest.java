@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** File access without free descriptors, and from an interrupted thread. */
+/** Tests file access without free descriptors, and from an interrupted thread. */
 class FileConditionsTest {
     private final AtomicInteger attempts = new AtomicInteger();
 
@@ -27,19 +27,19 @@ class FileConditionsTest {
     }
 
     @Test
-    void anOpenIsRepeatedWhileDescriptorsAreShort() throws IOException {
+    void openingAFileIsRetriedWhileDescriptorsAreExhausted() throws IOException {
         assertEquals(3, FileOpener.open(Duration.ofMinutes(1), failingTwice("Too many open files")));
     }
 
     @Test
-    void otherFailuresAndAnExpiredWaitAreThrown() {
+    void openingAFileFailsOnAPermanentErrorOrAfterTheRetryTimeout() {
         assertThrows(IOException.class, () -> FileOpener.open(Duration.ofMinutes(1), failingTwice("I/O error")));
         assertThrows(IOException.class, () -> FileOpener.open(Duration.ZERO, failingTwice("Too many open files")));
         assertEquals(2, attempts.get());
     }
 
     @Test
-    void anInterruptClosesNoFileAndIsKept(@TempDir Path directory) {
+    void anInterruptDoesNotCloseTheFileAndItsFlagIsPreserved(@TempDir Path directory) {
         FileDevice device = new FileDevice(directory);
         Thread.currentThread().interrupt();
         try (LogDevice.File file = device.create("snap/a", 8)) {

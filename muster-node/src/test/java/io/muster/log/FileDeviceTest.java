@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log on real files, and the device by itself. */
+/** Tests the device, and the log on real files. */
 final class FileDeviceTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
@@ -139,7 +139,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void refusalsNameThePath() {
+    void ioErrorsNameThePath() {
         for (org.junit.jupiter.api.function.Executable refused : List.<org.junit.jupiter.api.function.Executable>of(
                 () -> device().open("gone"),
                 () -> device().delete("gone"),
@@ -171,7 +171,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void onlyTheOwnerMayRead() throws IOException {
+    void createdFilesAreAccessibleOnlyToTheirOwner() throws IOException {
         assumeTrue(posix());
         device().create("log/a", 10).close();
         Path log = temp.resolve("data/log");
@@ -185,7 +185,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void theIdentityLivesInItsOwnFile() {
+    void theNodeIdentityIsStoredInItsOwnFile() {
         IdentityFile.openOrCreate(
                 device(), new LogOwner(new UUID(1, 2), "n1", 42), 512, new java.util.SplittableRandom(1), Logs.CLOCK);
         assertEquals(List.of("node.id"), device().list(""));

@@ -71,7 +71,7 @@ final class FooterTest {
     }
 
     @Test
-    void aFinishedSegmentIsSealedOnlyOnce() {
+    void theFooterOfAFinishedSegmentIsWrittenOnlyOnce() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(new Write.Append(1, 1, Logs.entries(1, 30, 1, 700))));
         log.prepare();
@@ -86,7 +86,7 @@ final class FooterTest {
     }
 
     @Test
-    void aLargeSegmentOfAnEarlierRunIsReadInSlices() {
+    void aLargeSegmentIsVerifiedIncrementallyAfterARestart() {
         LogOptions large = new LogOptions(Sealer.SLICE + (4 << 20), 512, true);
         SegmentedLog log = Logs.open(device, large, new SplittableRandom(1));
         log.write(List.of(new Write.Append(1, 1, Logs.entries(1, 25, 1, 1 << 20))));
@@ -102,7 +102,7 @@ final class FooterTest {
 
     /** A change of these bytes needs a new footer version, or startup would reject the footers of earlier builds. */
     @Test
-    void theSameSegmentHasTheSameFooterInEachBuild() {
+    void theFooterBytesAreStableAcrossReleases() {
         sealedLog();
         ByteBuffer file = ByteBuffer.wrap(device.bytes(segments().get(3)));
         int length = file.getInt(LIMIT + 40);
@@ -301,7 +301,7 @@ final class FooterTest {
                 link.carriedRecords());
     }
 
-    /** The file keeps its bytes, and is another segment under another salt. */
+    /** The file keeps its old bytes, but its header describes a new segment with a new salt. */
     @Test
     void theOldFooterOfARecycledFileIsIgnored() {
         sealedLog();

@@ -17,7 +17,9 @@ final class ForgottenGroupTest {
         log.write(List.of(new Write.Append(group, from, Logs.entries(from, to, 1, bytes))));
     }
 
-    /** Group 1 fills many segments; group 2 has a few entries in the first, and holds all of them. */
+    /**
+     * Returns a log in which group 1 fills many segments, and a few entries of group 2 in the first retain them all.
+     */
     private SegmentedLog longLog() {
         SegmentedLog log = Logs.open(device);
         append(log, 2, 1, 3, 300);

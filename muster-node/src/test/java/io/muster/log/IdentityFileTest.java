@@ -32,7 +32,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void anotherDirectoryIsAnotherIncarnation() {
+    void eachNewDirectoryGetsItsOwnIncarnationAndLogId() {
         LogIdentity one = open(device, Logs.OWNER, 1).identity();
         LogIdentity two = open(new CrashDevice(), Logs.OWNER, 2).identity();
         assertNotEquals(one.incarnation(), two.incarnation());
@@ -47,7 +47,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void refusesAnotherOwner() {
+    void refusesTheDirectoryOfAnotherNodeOrCluster() {
         open(device, Logs.OWNER, 1);
         LogOwner otherCluster = new LogOwner(new UUID(9, 9), "n1", 42);
         LogOwner otherNode = new LogOwner(new UUID(1, 2), "n2", 43);
@@ -135,7 +135,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void oneSlotIsAlwaysEnough() {
+    void theIdentitySurvivesCorruptionOfEitherCopy() {
         Logs.open(device).close();
         LogIdentity newest = open(device, Logs.OWNER, 2).identity();
         byte[] whole = device.bytes(IdentityFile.NAME);
@@ -191,7 +191,7 @@ final class IdentityFileTest {
             try {
                 open(disk, Logs.OWNER, 1);
             } catch (CrashDevice.Crash e) {
-                // somewhere on the way
+                // The crash is expected.
             }
             disk.restart(random, random.nextInt(9));
             assertEquals(Logs.OWNER, open(disk, Logs.OWNER, 2).identity().owner());
@@ -212,7 +212,7 @@ final class IdentityFileTest {
         assertTrue(String.valueOf(failure.getMessage()).contains("upgrade"));
     }
 
-    /** Guards against: recovery ends with an exception that names no file. */
+    /** The exception must name the file. */
     @Test
     void invalidContentWithAValidChecksumIsRejected() {
         open(device, Logs.OWNER, 1);
@@ -228,7 +228,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void namesAndKeysAreChecked() {
+    void invalidNodeIdsAndKeysAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "", 1));
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "x".repeat(256), 1));
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "n1", 0));

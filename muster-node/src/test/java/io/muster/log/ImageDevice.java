@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class ImageDevice implements LogDevice {
     /** Creating a larger file fails as on a full disk. */
     public static final int FILE_BYTES_MAX = 1 << 20;
-    /** Headers are read at their full size, however short their file is. */
+    /** The buffer size that is allowed for any file, because headers are read at their full size. */
     private static final int HEADER_BYTES_MAX = 2 * 4096;
 
     public final TreeMap<String, byte[]> files = new TreeMap<>();
@@ -25,7 +25,7 @@ public final class ImageDevice implements LogDevice {
         return copy;
     }
 
-    /** Bytes of all files together. */
+    /** Returns the total size of all files. */
     int bytes() {
         return files.values().stream().mapToInt(bytes -> bytes.length).sum();
     }

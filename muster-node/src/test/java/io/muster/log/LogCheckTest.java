@@ -86,7 +86,7 @@ class LogCheckTest {
 
     /** Recovery stops at the first damaged batch, but the check must report all. */
     @Test
-    void allDamagedBatchesAreNamed() {
+    void allDamagedBatchesAreReported() {
         LogImage image = LogImage.of(60, 700, true);
         List<LogImage.Placed> batches = image.batches();
         List<LogImage.Placed> spoiled =
@@ -108,7 +108,7 @@ class LogCheckTest {
     }
 
     @Test
-    void aDumpShowsEveryRecordThatIsStillThere() {
+    void aDumpListsEveryReadableRecord() {
         LogImage image = LogImage.of(60, 700, true);
         List<Entry> all = dump(image.device());
         assertEquals("COMMAND", all.getFirst().kind());

@@ -279,7 +279,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void afterAFailureTheStopIsNotClean() {
+    void closingAFailedLogDoesNotRecordACleanShutdown() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, SEGMENT);
         assertThrows(LogFailedException.class, () -> log.write(List.of(append(1, 2))));

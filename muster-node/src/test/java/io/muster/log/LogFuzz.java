@@ -41,7 +41,7 @@ public final class LogFuzz {
     private LogFuzz() {}
 
     /**
-     * One input.
+     * Corrupts and recovers a log as one fuzzer input directs.
      *
      * @param input number of an image, then edits
      */
@@ -91,7 +91,7 @@ public final class LogFuzz {
         return null;
     }
 
-    /** Forged data may contradict a footer and still pass recovery. It then counts as the content of the log. */
+    /** Opens a log with forged checksums, retrying if a footer contradicts the forged data. */
     private static SegmentedLog openForged(ImageDevice disk) {
         SegmentedLog log = LogImage.open(disk);
         for (int footers = disk.files.size(); footers >= 0; footers--) {
@@ -112,7 +112,7 @@ public final class LogFuzz {
         assertTrue(String.valueOf(message).startsWith(file), "says both");
     }
 
-    /** What a group holds after recovery. */
+    /** The recovered state of a group. */
     private record Held(HardState hardState, EntryId base, List<Entry> entries) {}
 
     private static Map<Integer, Held> reopened(ImageDevice disk) {
@@ -148,7 +148,7 @@ public final class LogFuzz {
         assertTrue(all, "lost: " + units + " units, but batch " + proven + " was durable");
     }
 
-    /** The last batch that something intact proves durable. */
+    /** Returns the number of the last batch that an undamaged header or identity file proves durable. */
     private static long proven(LogImage image, ImageDevice spoiled) {
         long proven = cleanBatch(image.device(), spoiled);
         for (LogImage.Placed placed : image.batches()) {

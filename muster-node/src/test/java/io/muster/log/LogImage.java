@@ -96,7 +96,7 @@ record LogImage(ImageDevice device, List<LogModel> states, List<Long> ends, List
                 .orElse(0);
     }
 
-    /** Every block of every file that is the header of a batch. */
+    /** Finds all valid batch headers in all segment files. */
     static List<Placed> batches(ImageDevice device) {
         List<Placed> found = new ArrayList<>();
         for (String plain : device.list(SegmentFiles.DIRECTORY)) {

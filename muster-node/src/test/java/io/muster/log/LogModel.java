@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** A reference model of the log, which applies one record at a time. */
 final class LogModel {
-    /** What one group holds: entries behind a base. */
+    /** The state of one group: its hard state, its last compacted entry and the entries after it. */
     record State(HardState hardState, EntryId base, List<Entry> entries) {
         State {
             entries = List.copyOf(entries);
@@ -87,7 +87,7 @@ final class LogModel {
         return this;
     }
 
-    /** Whether a log holds exactly this, for groups 1 to 4. */
+    /** Returns whether groups 1 to 4 of a log match this model. */
     boolean heldBy(LogStore log) {
         for (int group = 1; group <= 4; group++) {
             State expected = of(group);

@@ -14,7 +14,7 @@ final class LogOptionsTest {
     }
 
     @Test
-    void sizesAreChecked() {
+    void invalidSegmentAndBlockSizesAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> new LogOptions(1 << 20, 1000, true));
         assertThrows(IllegalArgumentException.class, () -> new LogOptions(16 << 10, 512, true));
         assertThrows(IllegalArgumentException.class, () -> new LogOptions((1 << 20) + 1, 512, true));

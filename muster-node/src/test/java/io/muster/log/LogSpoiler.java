@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LogSpoiler {
     private static final int BLOCK = 512;
 
-    /** What can happen to a file. */
+    /** The kinds of file corruption. */
     enum Edit {
         /** Bytes are replaced. */
         WRITE,
@@ -22,17 +22,17 @@ final class LogSpoiler {
         FLIP,
         /** Blocks become zeros. */
         ZERO,
-        /** Blocks appear at another place too. */
+        /** Blocks are copied to another offset. */
         COPY,
-        /** The file ends earlier. */
+        /** The file is truncated. */
         CUT,
-        /** The file is gone. */
+        /** The file is deleted. */
         LOSE,
         /** The file is copied to another name. */
         DUPLICATE,
-        /** Checksums of a batch, its records and all that follow are computed anew, or that of a footer: forgery. */
+        /** The checksums of a footer, or of a batch and all later ones, are recomputed to hide other edits. */
         RESEAL,
-        /** Checksums of the header of the file are computed anew: forgery. */
+        /** The checksums of the file header are recomputed to hide other edits. */
         RESEAL_HEADER;
 
         /** Returns the number in stored inputs. Add new edits at the end, so that it stays the same. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReadOnlyDeviceTest {
     @Test
-    void filesCanBeReadAndInNoWayChanged(@TempDir Path directory) throws IOException {
+    void filesCanBeReadButNotModified(@TempDir Path directory) throws IOException {
         byte[] content = {1, 2, 3};
         Files.write(directory.resolve("file"), content);
         LogDevice device = new ReadOnlyDevice(directory);

@@ -51,7 +51,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aRunThatWroteNothingIsNotCleanUntilItIsClosed() {
+    void anOpenLogIsNotMarkedAsCleanlyStoppedEvenWithoutWrites() {
         Logs.open(device).close();
         Logs.open(device);
         Logs.open(device);
@@ -148,7 +148,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aSegmentOfAnotherLogIsNamed() {
+    void aSegmentOfAnotherLogIsRejectedWithItsFileName() {
         Logs.open(device).close();
         CrashDevice other = new CrashDevice();
         Logs.open(other, Logs.SMALL, new SplittableRandom(99)).close();
@@ -196,7 +196,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void recordsThatDoNotFitTheirGroupAreDamage() {
+    void anIndexGapInAGroupIsReportedAsDamage() {
         // an entry where index 1 is expected: 2 leaves a gap
         LogDamagedException damage = assertThrows(LogDamagedException.class, () -> Logs.open(withRecord(0x02, 0)));
         assertEquals(FIRST_BATCH + Batch.HEADER, damage.offset());
@@ -262,7 +262,7 @@ final class RecoveryTest {
                 "the newest slot stays as it is");
     }
 
-    /** A log whose only batch holds one record of a type, with index 2 and an intact checksum everywhere. */
+    /** Returns a log whose only batch holds one record of the given type, with index 2 and valid checksums. */
     private static CrashDevice withRecord(int type, int flags) {
         CrashDevice disk = new CrashDevice();
         Logs.open(disk);

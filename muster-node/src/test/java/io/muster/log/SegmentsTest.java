@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Logs of many segments. */
+/** Tests logs that span many segments. */
 final class SegmentsTest {
     private final CrashDevice device = new CrashDevice();
 
@@ -63,7 +63,7 @@ final class SegmentsTest {
                 Logs.openAndReadAll(() -> Logs.open(device), device).restored(1).hardState());
     }
 
-    /** Direct memory, which the fuzzer does not count. */
+    /** The fuzzer cannot detect this, because it does not measure direct memory. */
     @Test
     void aLengthBeyondTheEndOfASegmentCostsNoMemory() {
         Logs.open(device).close();
@@ -76,7 +76,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("MU5")
-    void theHardStateOfAQuietGroupIsInEverySegment() {
+    void theHardStateOfAnIdleGroupIsCopiedToEverySegment() {
         logOfManySegments();
         for (String name : device.list("log").subList(1, device.list("log").size())) {
             java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes("log/" + name));
@@ -104,7 +104,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("MU66")
-    void theNameOfASegmentIsDurableBeforeAnythingIsInIt() {
+    void theDirectoryIsSyncedBeforeANewSegmentReceivesWrites() {
         SegmentedLog log = logOfManySegments();
         log.prepare();
         List<String> trace = device.trace;
@@ -206,7 +206,7 @@ final class SegmentsTest {
             try {
                 log.write(List.of(append(6, 100, 2000)));
             } catch (CrashDevice.Crash e) {
-                // in the middle of it
+                // The crash is expected.
             }
             disk.restart(random, random.nextInt(9));
             SegmentedLog again = Logs.open(disk);
@@ -297,7 +297,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aMissingSegmentIsDamage() {
+    void aMissingSegmentIsReportedAsDamage() {
         logOfManySegments();
         List<String> names = device.list("log");
         for (String name : names.subList(0, names.size() - 1)) {

@@ -58,7 +58,7 @@ final class TornTailTest {
         disk.replace(SEGMENT, spoiled);
         try (SegmentedLog log = Logs.open(disk)) {
             assertTrue(models.get(units).heldBy(log), how);
-            // and it can go on from there
+            // The recovered log must accept writes.
             log.write(List.of(Logs.vote(3, 1, 9, 9)));
             log.force();
         }
@@ -82,7 +82,7 @@ final class TornTailTest {
     }
 
     @Test
-    void anUndamagedLogIsComplete() {
+    void anUndamagedLogRecoversAllBatches() {
         opensWith(4, device.bytes(SEGMENT), "as it was");
     }
 
@@ -125,7 +125,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU63")
-    void anyFlippedBitOfTheLastBatchIsNoticed() {
+    void aFlippedBitInTheLastBatchDiscardsThatBatch() {
         byte[] whole = device.bytes(SEGMENT);
         int from = start(4);
         int end = payloadEnd(whole, from);
@@ -166,14 +166,14 @@ final class TornTailTest {
     }
 
     @Test
-    void aLostWriteIsDamageWhenALaterOneArrived() {
+    void aMissingBatchBeforeAnIntactOneIsReportedAsDamage() {
         byte[] spoiled = device.bytes(SEGMENT).clone();
         Arrays.fill(spoiled, start(2), ends.get(2), (byte) 0);
         isDamaged(spoiled, 2, "lost");
     }
 
     @Test
-    void aMisdirectedWriteIsDamage() {
+    void aBatchWrittenAtTheWrongOffsetIsReportedAsDamage() {
         byte[] spoiled = device.bytes(SEGMENT).clone();
         System.arraycopy(spoiled, start(3), spoiled, start(2), ends.get(3) - start(3));
         isDamaged(spoiled, 2, "misdirected");

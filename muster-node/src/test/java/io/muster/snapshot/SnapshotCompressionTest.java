@@ -68,7 +68,7 @@ class SnapshotCompressionTest {
     }
 
     @Test
-    void aDownloadStillResumes() {
+    void aDownloadResumesWhenCompressionIsEnabled() {
         byte[] content = Snapshots.content(1, 350);
         SnapshotContent expected = write(Snapshots.open(new CrashDevice()), 3, content);
         SnapshotStore store = Snapshots.open(disk);

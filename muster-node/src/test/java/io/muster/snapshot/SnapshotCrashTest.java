@@ -114,7 +114,7 @@ class SnapshotCrashTest {
     }
 
     @Test
-    void aDownloadDoesNotBuildOnWhatOnlyThePageCacheHolds() {
+    void aResumedDownloadDoesNotRelyOnUnsyncedData() {
         // so many members that the header has sectors of its own
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 60).toArray());
         SnapshotMark mark = new SnapshotMark(mark(20).last(), many.encode());
@@ -139,7 +139,7 @@ class SnapshotCrashTest {
 
     /** A new group with the same name would restore it. */
     @Test
-    void theSnapshotOfARetiredGroupDoesNotComeBackAfterTheNextStart() {
+    void theSnapshotOfADeletedGroupStaysDeletedAfterARestart() {
         CrashDevice disk = new CrashDevice();
         Snapshots.take(Snapshots.open(disk), 1, 10, BYTES);
         Snapshots.open(disk).forget(1);

@@ -29,7 +29,7 @@ class SnapshotDamageTest {
         intact = disk.bytes(file).clone();
     }
 
-    /** Opens the store anew and reads the snapshot; returns what was found to be wrong. */
+    /** Replaces the snapshot file, reopens the store, and returns the damage that reading reports. */
     private SnapshotDamagedException damage(byte[] bytes) {
         disk.replace(file, bytes);
         SnapshotStore store = Snapshots.open(disk);
@@ -49,7 +49,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void everyFlippedBitIsNoticedAtItsPlace() {
+    void everyFlippedBitIsDetectedAndLocated() {
         for (int at = 0; at < intact.length; at++) {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] bytes = intact.clone();
@@ -61,7 +61,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void everyTruncationIsNoticed() {
+    void everyTruncationIsDetected() {
         for (int length = 0; length < intact.length; length++) {
             damage(Arrays.copyOf(intact, length));
         }
@@ -70,7 +70,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void aChunkInTheWrongPlaceIsNoticed() {
+    void aMisplacedChunkIsDetected() {
         int first = 64 + mark(10).members().size();
         int second = first + 4 + CHUNK;
         byte[] swapped = intact.clone();
@@ -92,7 +92,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void aSnapshotUnderAnotherNameIsNoticed() {
+    void aRenamedSnapshotFileIsReportedAsDamaged() {
         SnapshotStore store = Snapshots.open(disk);
         Snapshots.take(store, 2, 10, BYTES);
         byte[] other = disk.bytes("snap/" + disk.list("snap").getLast()).clone();

@@ -34,7 +34,7 @@ public final class SnapshotFuzz {
     private SnapshotFuzz() {}
 
     /**
-     * One input.
+     * Reads one fuzzer input as a snapshot file.
      *
      * @param input a byte of flags, then the file
      */
@@ -78,7 +78,7 @@ public final class SnapshotFuzz {
         assertTrue(offset >= 0 && offset <= file.length, "names a place in it");
     }
 
-    /** A later minor version is read as well, and is not written. */
+    /** Returns a copy with the minor version set to 0. Higher minor versions are accepted but never written. */
     private static byte[] withoutMinor(byte[] file) {
         byte[] plain = file.clone();
         plain[14] = 0;

@@ -19,7 +19,7 @@ public final class Snapshots {
         return SnapshotStore.open(device, CLUSTER, CHUNK);
     }
 
-    /** A snapshot whose members follow from its index. */
+    /** Returns the description of a snapshot at an index, with members derived from that index. */
     public static SnapshotMark mark(long index) {
         return new SnapshotMark(
                 new EntryId(index, 1 + index / 100), Membership.ofVoters(index).encode());

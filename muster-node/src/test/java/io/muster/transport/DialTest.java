@@ -85,7 +85,7 @@ class DialTest {
     }
 
     @Test
-    void unknownNameIsTriedAgain() {
+    void anUnresolvableHostNameIsRetried() {
         AtomicInteger asked = new AtomicInteger();
         Resolver resolver = host -> {
             if (asked.incrementAndGet() <= 4) {
@@ -213,7 +213,7 @@ class DialTest {
     }
 
     @Test
-    void unnamedAddressOfAnotherClusterIsRefused() {
+    void aProbeOfANodeInAnotherClusterIsRefused() {
         Member n1 = wired.start("n1");
         Member other = wired.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", Wired.CLUSTER, "other", 1, 0)), Resolver.SYSTEM);
@@ -236,7 +236,7 @@ class DialTest {
     }
 
     @Test
-    void literalsNeedNoResolver() {
+    void ipAddressLiteralsAreNotPassedToTheResolver() {
         assertNotNull(Dialler.literal("127.0.0.1"));
         assertNotNull(Dialler.literal("::1"));
         assertNotNull(Dialler.literal("255.249.199.0"));

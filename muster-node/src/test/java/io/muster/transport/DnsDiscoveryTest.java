@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** DNS, probes and lanes together: from one name to connected members, none of them told who the others are. */
+/** Checks that members find, identify and connect to each other, given only one DNS name. */
 @Timeout(60)
 class DnsDiscoveryTest {
     private final Wired wired = new Wired();

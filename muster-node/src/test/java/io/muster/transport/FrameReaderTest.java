@@ -36,7 +36,7 @@ class FrameReaderTest {
         return all.flip();
     }
 
-    /** Hands over some bytes, as a socket would. */
+    /** Copies at most {@code most} bytes into the reader, as a socket read would. */
     private static void receive(FrameReader reader, ByteBuffer source, int most) {
         int some = Math.min(Math.min(most, source.remaining()), reader.space().remaining());
         reader.space().put(source.slice(source.position(), some));
@@ -109,7 +109,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void magicIsComparedByteByByte() {
+    void theMagicPrefixIsCheckedAsEachByteArrives() {
         FrameReader reader = new FrameReader(new MemoryBudget(0));
         reader.space().put(new byte[] {'M', 'U', 'S'});
         assertEquals(FrameReader.Magic.INCOMPLETE, reader.magic());

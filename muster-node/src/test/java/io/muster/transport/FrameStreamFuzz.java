@@ -39,9 +39,9 @@ public final class FrameStreamFuzz {
     private FrameStreamFuzz() {}
 
     /**
-     * One input.
+     * Reads one fuzzer input as the byte stream of a connection.
      *
-     * @param input flags, a seed for the sizes of the pieces, then the stream
+     * @param input flags, a seed for the fragment sizes, and then the stream
      */
     public static void fuzzerTestOneInput(byte[] input) {
         Bytes bytes = new Bytes(input);

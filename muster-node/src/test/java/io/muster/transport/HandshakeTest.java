@@ -84,7 +84,7 @@ class HandshakeTest {
     }
 
     @Test
-    void otherVersionIsRefused() {
+    void anIncompatibleWireVersionIsRefused() {
         Hello newer = greeting("n2").versions(2, 3).hello();
         assertRefused(newer, DisconnectReason.NO_COMMON_VERSION, "1-1", "2-3");
         Hello both = greeting("n2").versions(1, 3).hello();
@@ -99,18 +99,18 @@ class HandshakeTest {
     }
 
     @Test
-    void largerKeyMayNotDial() {
+    void aConnectionOpenedByTheNodeWithTheLargerKeyIsRefused() {
         assertTrue(NodeKey.of("n7") > NodeKey.of("n1"), "chosen so");
         assertRefused(greeting("n7").hello(), DisconnectReason.WRONG_DIRECTION, "'n7'");
     }
 
     @Test
-    void ownIdFromAnotherProcessIsRefused() {
+    void aPeerWithTheLocalNodeIdIsRefused() {
         assertRefused(greeting("n1").incarnation(9).hello(), DisconnectReason.DUPLICATE_ID, "muster.node.id 'n1'");
     }
 
     @Test
-    void otherSchemaIsRefusedAndBothAreShown() {
+    void aDifferentCommandSchemaIsRefusedWithBothFingerprints() {
         wired.stop(n1);
         n1 = wired.start(config(0xABCD), Resolver.SYSTEM);
         n1.transport.peers(List.of(n3.address(), PeerAddress.of("n2", "127.0.0.1", 1)));
@@ -121,13 +121,13 @@ class HandshakeTest {
     }
 
     @Test
-    void otherNodeThanExpectedIsRefused() {
+    void aHelloAddressedToAnotherNodeIsRefused() {
         Hello other = greeting("n2").expects("n7").hello();
         assertRefused(other, DisconnectReason.WRONG_NODE, "'n7'", "'n1'");
     }
 
     @Test
-    void diallerFindsAnotherNodeAtAnAddress() {
+    void diallingFailsIfAnUnexpectedNodeListensAtTheAddress() {
         Member n2 = wired.start("n2");
         // Where n2 expects n1, n3 listens.
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", n3.transport.port())));
@@ -136,7 +136,7 @@ class HandshakeTest {
     }
 
     @Test
-    void addressThatLeadsToTheNodeItselfIsNotCalledADuplicate() {
+    void aNodeThatDialsItselfDoesNotReportADuplicateId() {
         Member n2 = wired.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", n2.transport.port())));
         wired.until(() -> n2.stats().refusals(DisconnectReason.WRONG_NODE) > 1, "found out on both sides");
@@ -172,7 +172,7 @@ class HandshakeTest {
     }
 
     @Test
-    void answerInsteadOfHelloIsRefused() {
+    void aHandshakeResponseInPlaceOfAHelloIsRefused() {
         try (Stranger stranger = Stranger.connect(n1).magic()) {
             stranger.say(HelloCodec.encode(hello(), FrameKind.HELLO_OK));
             wired.until(stranger::isEnded, "closed");
@@ -181,7 +181,7 @@ class HandshakeTest {
     }
 
     @Test
-    void differingTimingDoesNotSplitTheCluster() {
+    void peersWithDifferentTimeoutsStillConnect() {
         TransportConfig usual = Wired.config(Wired.node("n2"));
         LinkTiming slower = LinkTiming.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(2));
         Member n2 =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Port scans, floods and broken peers: closed with a reason and a counter, while a good connection goes on. */
+/** Checks that port scans, floods and broken peers are disconnected and counted without affecting other connections. */
 @Timeout(120)
 class HostileConnectionsTest {
     private static final long N2 = NodeKey.of("n2");
@@ -69,17 +69,17 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void httpIsClosedAtItsFirstByte() {
+    void anHttpClientIsDisconnectedAtItsFirstByte() {
         assertClosed(Stranger.connect(n1).say("GET / HTTP/1.1\r\n\r\n"), DisconnectReason.BAD_MAGIC, false);
     }
 
     @Test
-    void otherPreambleVersionIsClosed() {
+    void anUnknownPreambleVersionClosesTheConnection() {
         assertClosed(Stranger.connect(n1).say("MUSTER\0\2"), DisconnectReason.BAD_MAGIC, false);
     }
 
     @Test
-    void randomBytesAfterTheMagicAreClosed() {
+    void randomBytesAfterTheMagicCloseTheConnection() {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++) {
             byte[] bytes = new byte[random.nextInt(12, 300)];
@@ -192,35 +192,35 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void oversizedHandshakeIsClosed() {
+    void anOversizedHandshakeClosesTheConnection() {
         Stranger large =
                 Stranger.connect(n1).magic().say(ByteBuffer.allocate(12).putInt(0, 5000));
         assertClosed(large, DisconnectReason.TOO_LARGE, false);
     }
 
     @Test
-    void negativeLengthIsClosed() {
+    void aNegativeFrameLengthClosesTheConnection() {
         Stranger negative =
                 Stranger.connect(n1).magic().say(ByteBuffer.allocate(12).putInt(0, -1));
         assertClosed(negative, DisconnectReason.TOO_LARGE, false);
     }
 
     @Test
-    void messageBeforeTheHandshakeIsClosed() {
+    void aMessageBeforeTheHandshakeClosesTheConnection() {
         Stranger early = Stranger.connect(n1).magic().say(new Message.ReadIndex(1, N2, n1.key(), 1, 1));
         assertClosed(early, DisconnectReason.BAD_HELLO, false);
         assertTrue(n1.messages.isEmpty());
     }
 
     @Test
-    void oversizedFrameIsClosed() {
+    void anOversizedFrameClosesTheConnection() {
         Stranger n2 = joined(Hello.CONTROL).say(ByteBuffer.allocate(12).putInt(0, 1 << 20));
         assertClosed(n2, DisconnectReason.TOO_LARGE, true);
         assertTrue(n1.facts.contains("disconnected n2 TOO_LARGE"), n1.facts.toString());
     }
 
     @Test
-    void absurdTermIsClosed() {
+    void anImplausiblyHighTermClosesTheConnection() {
         Stranger n2 = joined(Hello.CONTROL);
         n2.say(new Message.Vote(1, N2, n1.key(), Long.MAX_VALUE, false, 1, EntryId.ZERO));
         assertClosed(n2, DisconnectReason.ABSURD_TERM, true);
@@ -228,14 +228,14 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void damagedFrameIsClosed() {
+    void aDamagedFrameClosesTheConnection() {
         Stranger n2 = joined(Hello.CONTROL);
         n2.say(ByteBuffer.allocate(40).putInt(0, 36));
         assertClosed(n2, DisconnectReason.BAD_FRAME, true);
     }
 
     @Test
-    void frameOfTheOtherLaneIsClosed() {
+    void aFrameOnTheWrongKindOfConnectionClosesIt() {
         Stranger control = joined(Hello.CONTROL);
         control.say(new Call.Propose(1, 1, 1, 1, Payload.EMPTY));
         assertClosed(control, DisconnectReason.BAD_FRAME, true);

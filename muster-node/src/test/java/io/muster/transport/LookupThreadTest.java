@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LookupThreadTest {
     @Test
-    void aLookupWithoutAThreadFailsWithThatCause() {
+    void aLookupFailsWithTheCauseIfItsThreadCannotStart() {
         AtomicBoolean done = new AtomicBoolean();
         Lookup<String> lookup = Lookup.start("h1", () -> List.of("found"), () -> done.set(true), task -> new Thread() {
             @Override

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Lanes between members: what they carry, in which order, within which bounds, and how they end. */
+/** Tests the delivery, ordering, limits and closing of connections between members. */
 @Timeout(60)
 class NioTransportTest {
     private final Wired wired = new Wired();
@@ -50,7 +50,7 @@ class NioTransportTest {
     }
 
     @Test
-    void carriesEveryMessageAndCall() {
+    void deliversEveryKindOfMessageAndCall() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         wired.connectAll();
@@ -65,7 +65,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aLaneKeepsTheMessageOrderAndBatchesItsWrites() {
+    void aConnectionKeepsTheMessageOrderAndBatchesItsWrites() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         wired.connectAll();
@@ -98,7 +98,7 @@ class NioTransportTest {
     }
 
     @Test
-    void connectsThreeMembersWithTwoLanesEach() {
+    void opensTwoConnectionsBetweenEachPairOfMembers() {
         List<Member> all = List.of(wired.start("n1"), wired.start("n2"), wired.start("n3"));
         wired.connectAll();
         for (Member member : all) {
@@ -160,7 +160,7 @@ class NioTransportTest {
 
     /** A quiescent group relies on this time, so repeated pauses must not keep an isolated node ready. */
     @Test
-    void aLocalPauseResetsTheSilenceOfAPeerOnlyOnce() {
+    void repeatedProcessPausesResetTheIdleTimeOfAPeerOnlyOnce() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
@@ -239,7 +239,7 @@ class NioTransportTest {
     }
 
     @Test
-    void stoppingMemberSaysGoodbye() {
+    void aStoppingMemberTellsItsPeersTheReason() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
         wired.connectAll();
@@ -299,7 +299,7 @@ class NioTransportTest {
     }
 
     @Test
-    void theSameIncarnationReplacesOnlyTheSameLane() {
+    void reconnectingTheControlConnectionWithoutARestartKeepsTheBulkConnection() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger old = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
@@ -337,7 +337,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aPortInUseFailsAtOnceAndNamesTheKey() {
+    void aPortInUseFailsAtOnceAndNamesTheSetting() {
         Member n1 = wired.start("n1");
         int port = n1.transport.port();
         TransportConfig same = TransportConfig.of("127.0.0.1", port, Wired.node("n2"));

@@ -82,7 +82,7 @@ class OutboxTest {
     }
 
     @Test
-    void boundHoldsButOneFrameAlwaysFits() {
+    void theSizeLimitIsEnforcedUnlessTheOutboxIsEmpty() {
         Outbox outbox = new Outbox();
         assertTrue(outbox.fits(5000, 100));
         outbox.reserve(60).put(new byte[60]);

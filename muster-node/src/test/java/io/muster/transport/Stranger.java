@@ -36,7 +36,7 @@ final class Stranger implements AutoCloseable {
         return connect(to, 0);
     }
 
-    /** The same with a small receive buffer. */
+    /** Connects to a member with the given receive buffer size, or the default for 0. */
     static Stranger connect(Wired.Member to, int receiveBuffer) {
         try {
             SocketChannel channel = SocketChannel.open();
@@ -60,7 +60,7 @@ final class Stranger implements AutoCloseable {
         return greeting(nodeId).lane(lane).incarnation(incarnation).hello();
     }
 
-    /** Connects and shakes hands as a node; the answer is still to come. */
+    /** Connects and sends a hello without waiting for the response. */
     static Stranger join(Wired.Member to, Hello hello) {
         return connect(to).magic().say(HelloCodec.encode(hello, FrameKind.HELLO));
     }
@@ -98,7 +98,7 @@ final class Stranger implements AutoCloseable {
         return this;
     }
 
-    /** Reads what is there; true once the other side has closed. */
+    /** Reads the available bytes, and returns whether the other side has closed the connection. */
     boolean isEnded() {
         listen();
         return ended;
@@ -119,20 +119,20 @@ final class Stranger implements AutoCloseable {
         }
     }
 
-    /** Kinds of the frames heard so far. */
+    /** Returns the kinds of the frames received so far. */
     List<FrameKind> kinds() {
         List<FrameKind> kinds = new ArrayList<>();
         frames().forEach(frame -> kinds.add(FrameCodec.kindOf(frame)));
         return kinds;
     }
 
-    /** Whether a frame of some kind has come. */
+    /** Returns whether a frame of the given kind has been received. */
     boolean heard(FrameKind kind) {
         listen();
         return kinds().contains(kind);
     }
 
-    /** The goodbye that came, or one with code 0. */
+    /** Returns the received goodbye, or a goodbye with code 0 if there was none. */
     LinkFrames.Goodbye goodbye() {
         for (ByteBuffer frame : frames()) {
             if (FrameCodec.kindOf(frame) == FrameKind.GOODBYE) {

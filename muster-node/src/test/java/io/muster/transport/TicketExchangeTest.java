@@ -38,7 +38,7 @@ class TicketExchangeTest {
     private final List<String> heardByPolicy = new ArrayList<>();
     private volatile Instant now = Instant.EPOCH;
 
-    /** Its evidence is the second at which it expires. */
+    /** An authenticator whose ticket is simply its expiry time in seconds. */
     private static final class Attestation implements PeerAuthenticator {
         volatile String evidence = "100";
 
@@ -65,7 +65,7 @@ class TicketExchangeTest {
         return start(id, id, "required", chain);
     }
 
-    /** Unless the mode is off, a node without authenticators announces tickets and then sends none. */
+    /** Starts a member. Without authenticators it announces tickets but sends none, unless the mode is off. */
     private Wired.Member start(String id, String ticketId, String mode, PeerAuthenticator... chain)
             throws JwtException {
         Map<String, String> keys = Map.of(
@@ -228,7 +228,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void optionalTicketsAdmitAndCountOtherPeers() throws Exception {
+    void optionalModeAdmitsAndCountsPeersWithoutValidTickets() throws Exception {
         Attestation second = new Attestation();
         second.evidence = "wrong";
         start("n1", "n1", "optional", new Attestation());

@@ -132,7 +132,7 @@ final class Wired implements AutoCloseable {
         return member;
     }
 
-    /** Stops one; the others go on. */
+    /** Closes a member's transport and stops polling it. */
     void stop(Member member) {
         member.transport.close();
         members.remove(member);
@@ -169,7 +169,7 @@ final class Wired implements AutoCloseable {
         }
     }
 
-    /** Polls all members until something holds; fails after a while. */
+    /** Polls all members until a condition holds, and fails after a timeout. */
     void until(BooleanSupplier condition, String what) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {

@@ -48,14 +48,14 @@ class FrameCodecTest {
     }
 
     @Test
-    void samplesHoldEveryKind() {
+    void theSamplesCoverEveryFrameKind() {
         Set<FrameKind> missing = EnumSet.allOf(FrameKind.class);
         Samples.frames().values().forEach(frame -> missing.remove(FrameCodec.kindOf(ByteBuffer.wrap(frame))));
         assertEquals(Set.of(), missing);
     }
 
     @Test
-    void plainMessagePackReadsEveryFrame() throws IOException {
+    void aStandardMessagePackReaderParsesEveryFrame() throws IOException {
         for (var sample : Samples.frames().entrySet()) {
             ByteBuffer frame = ByteBuffer.wrap(sample.getValue());
             assertEquals(frame.remaining() - 4, frame.getInt(), sample.getKey());
@@ -122,7 +122,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void extraByteIsRefused() {
+    void aTrailingByteIsRefused() {
         Samples.frames().forEach((name, frame) -> {
             byte[] longer = Arrays.copyOf(frame, frame.length + 1);
             assertThrows(FrameException.class, () -> Samples.decode(longer), name);
@@ -144,7 +144,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void absurdTermIsRefused() {
+    void anImplausiblyHighTermIsRefused() {
         for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 53) + 1, -1}) {
             byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1));
             assertReason(FrameException.Reason.ABSURD_TERM, () -> Samples.decode(frame));
@@ -155,7 +155,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void countThatTheBytesCannotHoldIsRefused() {
+    void aRecordCountThatExceedsTheBodyIsRefused() {
         for (int count : new int[] {0, 3, 5, -1, Integer.MAX_VALUE, 1 << 24}) {
             byte[] frame = Samples.frame("append");
             ByteBuffer.wrap(frame).putInt(58, count);
@@ -165,7 +165,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void recordsMustBeConsecutiveOfOneGroupAndKnown() {
+    void recordsWithAWrongIndexGroupOrTypeAreRefused() {
         EntryId prev = new EntryId(7, 2);
         assertBadRecord(prev, 3, new Entry(9, 2, EntryKind.NOOP, Payload.EMPTY));
         assertBadRecord(prev, 3, new Entry(8, 1, EntryKind.NOOP, Payload.EMPTY));
@@ -177,7 +177,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void idOfLaterTermThanItsMessageIsRefused() {
+    void anEntryIdWithAHigherTermThanItsMessageIsRefused() {
         byte[] vote = Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6)));
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(vote));
     }
@@ -243,7 +243,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void kindOfAnotherFamilyIsRefused() {
+    void aFramePassedToTheWrongDecoderIsRefused() {
         byte[] propose = Samples.frame("propose");
         assertReason(
                 FrameException.Reason.MISPLACED_KIND,
@@ -260,7 +260,7 @@ class FrameCodecTest {
         assertReason(FrameException.Reason.BAD_RECORD, () -> Samples.decode(frame));
     }
 
-    /** An append whose first record has one byte changed and a checksum that fits again. */
+    /** Returns an append frame whose first record has one byte changed and its checksum recomputed. */
     private static byte[] resealedRecord(int at, byte value) {
         byte[] frame = Samples.frame("append");
         ByteBuffer buffer = ByteBuffer.wrap(frame).put(72 + at, value);

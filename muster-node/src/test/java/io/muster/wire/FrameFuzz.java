@@ -22,7 +22,7 @@ public final class FrameFuzz {
     private FrameFuzz() {}
 
     /**
-     * One input.
+     * Decodes one fuzzer input as a frame.
      *
      * @param input a byte of flags, then the frame
      */

@@ -14,14 +14,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of every frame, as they were when the format was fixed. A change of this file is a change of the
- * protocol: it needs a new wire version. After such a decision, {@code -Dmuster.golden=write} writes the file anew.
+ * Compares every frame with its recorded bytes. A difference is a protocol change, which needs a new wire version.
+ * After a deliberate change, {@code -Dmuster.golden=write} regenerates the file.
  */
 class GoldenFramesTest {
     private static final String FILE = "frames/golden-frames.txt";
 
     @Test
-    void framesHaveTheBytesOfTheCorpus() throws IOException {
+    void encodedFramesMatchTheRecordedBytes() throws IOException {
         Map<String, String> frames = new LinkedHashMap<>();
         Samples.frames()
                 .forEach((name, frame) -> frames.put(name, HexFormat.of().formatHex(frame)));
@@ -36,7 +36,7 @@ class GoldenFramesTest {
     }
 
     @Test
-    void corpusIsRead() {
+    void theRecordedFramesCanBeDecoded() {
         Map<String, Object> expected = new LinkedHashMap<>(Samples.messages());
         expected.putAll(Samples.calls());
         corpus().forEach((name, hex) -> {

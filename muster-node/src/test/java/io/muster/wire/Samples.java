@@ -45,7 +45,7 @@ public final class Samples {
         return Payload.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Samples by name, from n1 to n2 where that shows. */
+    /** Returns sample Raft messages from n1 to n2, by name. */
     public static Map<String, Message> messages() {
         Map<String, Message> all = new LinkedHashMap<>();
         List<Entry> entries = List.of(
@@ -78,7 +78,7 @@ public final class Samples {
         return all;
     }
 
-    /** Samples by name, from n1 to n2 where that shows. */
+    /** Returns sample calls by name. */
     public static Map<String, Call> calls() {
         Map<String, Call> all = new LinkedHashMap<>();
         all.put("propose", new Call.Propose(1, 99, 5000, EntryKind.COMMAND.code(), text("receive A 5")));
@@ -97,7 +97,7 @@ public final class Samples {
         return all;
     }
 
-    /** Every frame by its name. */
+    /** Returns all encoded sample frames by name. */
     public static Map<String, byte[]> frames() {
         Map<String, byte[]> all = new LinkedHashMap<>();
         messages().forEach((name, message) -> all.put(name, encode(message)));
@@ -223,7 +223,7 @@ public final class Samples {
         return HelloCodec.encode(HELLO.with(info), kind).array();
     }
 
-    /** The frame of one name. */
+    /** Returns the sample frame with the given name. */
     static byte[] frame(String name) {
         return Objects.requireNonNull(frames().get(name), name);
     }
@@ -267,7 +267,7 @@ public final class Samples {
         }
     }
 
-    /** Decodes a frame of any kind, as a receiver would that looks at its kind first. */
+    /** Decodes a frame with the decoder for its kind. */
     static Object decode(byte[] frame) {
         return decode(ByteBuffer.wrap(frame));
     }
