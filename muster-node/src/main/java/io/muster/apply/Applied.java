@@ -72,7 +72,7 @@ public final class Applied {
         return new Applied(index, term, stored.kind(), stored.result(), index);
     }
 
-    static Applied again(long index, long term, Stored stored) {
+    static Applied duplicate(long index, long term, Stored stored) {
         Kind kind = stored.kind() == Kind.RESULT ? Kind.DUPLICATE : stored.kind();
         return new Applied(index, term, kind, stored.result(), stored.index());
     }

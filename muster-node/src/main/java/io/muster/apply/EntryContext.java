@@ -109,9 +109,9 @@ final class EntryContext implements ApplyContext {
 
         @Override
         public long nextLong() {
-            long drawn = Fingerprint.mix(state);
+            long value = Fingerprint.mix(state);
             state += GOLDEN;
-            return drawn;
+            return value;
         }
     }
 }

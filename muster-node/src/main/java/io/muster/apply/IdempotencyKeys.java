@@ -23,7 +23,7 @@ final class IdempotencyKeys {
 
     /** A stored key. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Kept(String key, byte[] hash, long expiresAt, Stored stored) {
+    private record KeyEntry(String key, byte[] hash, long expiresAt, Stored stored) {
         long bytes() {
             return OVERHEAD + 2L * key.length() + stored.bytes();
         }
@@ -42,9 +42,9 @@ final class IdempotencyKeys {
     }
 
     private final long bytesMax;
-    private final Map<String, Kept> keys = new HashMap<>();
+    private final Map<String, KeyEntry> keys = new HashMap<>();
     /** The keys by the index of their first use, which is the order of eviction. */
-    private final Results<Kept> order = new Results<>();
+    private final Results<KeyEntry> order = new Results<>();
 
     private long bytes;
 
@@ -70,48 +70,48 @@ final class IdempotencyKeys {
     }
 
     Known find(String key, byte[] hash, long now) {
-        Kept kept = keys.get(key);
-        if (kept == null || kept.expiresAt <= now) {
+        KeyEntry entry = keys.get(key);
+        if (entry == null || entry.expiresAt <= now) {
             return new Known.Unused();
         }
-        return Arrays.equals(kept.hash, hash) ? new Known.Same(kept.stored) : new Known.Other();
+        return Arrays.equals(entry.hash, hash) ? new Known.Same(entry.stored) : new Known.Other();
     }
 
     void keep(Envelope.Key key, byte[] hash, Stored stored, long now) {
-        Kept before = keys.remove(key.value());
+        KeyEntry before = keys.remove(key.value());
         if (before != null) {
             order.remove(before.stored.index());
             bytes -= before.bytes();
         }
         long expiresAt = now > Long.MAX_VALUE - key.windowMillis() ? Long.MAX_VALUE : now + key.windowMillis();
-        add(new Kept(key.value(), hash, expiresAt, stored));
+        add(new KeyEntry(key.value(), hash, expiresAt, stored));
         while (keys.size() > key.max() || (bytes > bytesMax && keys.size() > 1)) {
             removeOldest();
         }
     }
 
-    private void add(Kept kept) {
-        keys.put(kept.key, kept);
-        order.put(kept.stored.index(), kept);
-        bytes += kept.bytes();
+    private void add(KeyEntry entry) {
+        keys.put(entry.key, entry);
+        order.put(entry.stored.index(), entry);
+        bytes += entry.bytes();
     }
 
     /** Postpones the expiry of every key by the given time. */
     void extend(long millis) {
-        List<Kept> all = new ArrayList<>();
-        for (Kept oldest = order.first(); oldest != null; oldest = order.first()) {
+        List<KeyEntry> all = new ArrayList<>();
+        for (KeyEntry oldest = order.first(); oldest != null; oldest = order.first()) {
             all.add(oldest);
             removeOldest();
         }
-        for (Kept kept : all) {
-            long expiresAt = kept.expiresAt + Math.min(millis, Long.MAX_VALUE - kept.expiresAt);
-            add(new Kept(kept.key, kept.hash, expiresAt, kept.stored));
+        for (KeyEntry entry : all) {
+            long expiresAt = entry.expiresAt + Math.min(millis, Long.MAX_VALUE - entry.expiresAt);
+            add(new KeyEntry(entry.key, entry.hash, expiresAt, entry.stored));
         }
     }
 
     /** Removes expired keys, oldest first, and stops at the first key that has not expired. */
     void sweep(long now) {
-        Kept oldest = order.first();
+        KeyEntry oldest = order.first();
         while (oldest != null && oldest.expiresAt <= now) {
             removeOldest();
             oldest = order.first();
@@ -119,21 +119,21 @@ final class IdempotencyKeys {
     }
 
     private void removeOldest() {
-        Kept oldest = order.removeFirst();
+        KeyEntry oldest = order.removeFirst();
         keys.remove(oldest.key);
         bytes -= oldest.bytes();
     }
 
     /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
     Consumer<Packer> freeze() {
-        Results<Kept> now = order.copy();
+        Results<KeyEntry> now = order.copy();
         return out -> {
             out.integer(now.size());
-            now.forEach((index, kept) -> {
-                out.string(kept.key);
-                out.binary(kept.hash);
-                out.integer(kept.expiresAt);
-                kept.stored.write(out);
+            now.forEach((index, entry) -> {
+                out.string(entry.key);
+                out.binary(entry.hash);
+                out.integer(entry.expiresAt);
+                entry.stored.write(out);
             });
         };
     }
@@ -142,7 +142,7 @@ final class IdempotencyKeys {
     void read(Unpacker in) {
         long count = in.integer();
         for (long i = 0; i < count; i++) {
-            add(new Kept(in.string(), in.binary(), in.integer(), Stored.read(in)));
+            add(new KeyEntry(in.string(), in.binary(), in.integer(), Stored.read(in)));
             if (keys.size() <= i || order.size() <= i) {
                 throw new IllegalStateException("an idempotency key occurs twice");
             }

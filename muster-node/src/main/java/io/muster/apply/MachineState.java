@@ -54,7 +54,7 @@ sealed interface MachineState {
         if (writes != reads) {
             throw new IllegalArgumentException(name + ": " + (writes ? "load" : "save") + " is missing; override both");
         }
-        return writes ? ByParts.tried(machine, new Parts(name, codecs)) : byFields(machine, name, codecs);
+        return writes ? ByParts.verified(machine, new Parts(name, codecs)) : byFields(machine, name, codecs);
     }
 
     private static boolean overrides(StateMachine<?, ?> machine, String method, Class<?>... parameters) {
@@ -139,18 +139,18 @@ sealed interface MachineState {
     /** The strategy that calls the state machine's own {@code save} and {@code load} methods. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
         /** Saves and loads the empty state once, so that most mistakes show before there is data to lose. */
-        static ByParts tried(StateMachine<?, ?> machine, Parts parts) {
-            ByParts way = new ByParts(machine, parts);
+        static ByParts verified(StateMachine<?, ?> machine, Parts parts) {
+            ByParts strategy = new ByParts(machine, parts);
             ByteArrayOutputStream empty = new ByteArrayOutputStream();
             try {
-                way.save(empty);
-                way.load(new ByteArrayInputStream(empty.toByteArray()));
+                strategy.save(empty);
+                strategy.load(new ByteArrayInputStream(empty.toByteArray()));
             } catch (RuntimeException e) {
                 throw new IllegalArgumentException(
                         "its empty state cannot be saved and loaded: " + (e.getMessage() == null ? e : e.getMessage()),
                         e);
             }
-            return way;
+            return strategy;
         }
 
         @Override

@@ -230,7 +230,7 @@ public final class ReplicatedState {
         sessions.acknowledge(session, command.ackBelow());
         Stored kept = session.find(sequence);
         if (kept != null) {
-            return again(entry, kept);
+            return duplicate(entry, kept);
         }
         if (session.forgot(sequence)) {
             return Applied.of(entry.index(), entry.term(), Applied.Kind.STALE);
@@ -243,7 +243,7 @@ public final class ReplicatedState {
         Stored byKey = key == null ? null : keyAnswer(entry, key, hash);
         if (byKey != null) {
             sessions.keep(session, sequence, byKey);
-            return again(entry, byKey);
+            return duplicate(entry, byKey);
         }
         Stored result = run(entry, command);
         ran = result.kind() == Applied.Kind.RESULT;
@@ -254,9 +254,9 @@ public final class ReplicatedState {
         return Applied.of(entry.index(), entry.term(), result);
     }
 
-    private Applied again(Entry entry, Stored kept) {
+    private Applied duplicate(Entry entry, Stored kept) {
         duplicates += kept.kind() == Applied.Kind.RESULT ? 1 : 0;
-        return Applied.again(entry.index(), entry.term(), kept);
+        return Applied.duplicate(entry.index(), entry.term(), kept);
     }
 
     private @Nullable Stored keyAnswer(Entry entry, Envelope.Key key, byte[] hash) {

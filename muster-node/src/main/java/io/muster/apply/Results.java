@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the value type
  */
 final class Results<T> {
-    private static final int PLACES_MIN = 8;
+    private static final int CAPACITY_MIN = 8;
 
     // The keys in ascending order. They occupy {@code size} slots from index {@code first}, wrapping around.
-    private long[] numbers = new long[PLACES_MIN];
-    private @Nullable T[] results = places(PLACES_MIN);
+    private long[] numbers = new long[CAPACITY_MIN];
+    private @Nullable T[] results = newArray(CAPACITY_MIN);
     private int first;
     private int size;
 
     @SuppressWarnings("unchecked") // the array does not escape
-    private static <T> @Nullable T[] places(int count) {
+    private static <T> @Nullable T[] newArray(int count) {
         return (@Nullable T[]) new @Nullable Object[count];
     }
 
@@ -45,27 +45,27 @@ final class Results<T> {
     @Nullable
     T find(long number) {
         int rank = rank(number);
-        return rank < size && numbers[place(rank)] == number ? results[place(rank)] : null;
+        return rank < size && numbers[slot(rank)] == number ? results[slot(rank)] : null;
     }
 
     /** Stores a value under a number, and returns the previous value or null. */
     @Nullable
     T put(long number, T result) {
         int rank = rank(number);
-        if (rank < size && numbers[place(rank)] == number) {
-            T before = results[place(rank)];
-            results[place(rank)] = result;
+        if (rank < size && numbers[slot(rank)] == number) {
+            T before = results[slot(rank)];
+            results[slot(rank)] = result;
             return before;
         }
         if (size == numbers.length) {
             grow();
         }
         for (int at = size; at > rank; at--) {
-            numbers[place(at)] = numbers[place(at - 1)];
-            results[place(at)] = results[place(at - 1)];
+            numbers[slot(at)] = numbers[slot(at - 1)];
+            results[slot(at)] = results[slot(at - 1)];
         }
-        numbers[place(rank)] = number;
-        results[place(rank)] = result;
+        numbers[slot(rank)] = number;
+        results[slot(rank)] = result;
         size++;
         return null;
     }
@@ -76,8 +76,8 @@ final class Results<T> {
         T dropped = find(number);
         if (dropped != null) {
             for (int at = rank(number); at > 0; at--) {
-                numbers[place(at)] = numbers[place(at - 1)];
-                results[place(at)] = results[place(at - 1)];
+                numbers[slot(at)] = numbers[slot(at - 1)];
+                results[slot(at)] = results[slot(at - 1)];
             }
             removeFirst();
         }
@@ -91,7 +91,7 @@ final class Results<T> {
             throw new IllegalStateException("no result is kept");
         }
         results[first] = null;
-        first = place(1);
+        first = slot(1);
         size--;
         return dropped;
     }
@@ -109,9 +109,9 @@ final class Results<T> {
     /** Visits all results, by ascending number. */
     void forEach(Visitor<T> visitor) {
         for (int i = 0; i < size; i++) {
-            T result = results[place(i)];
+            T result = results[slot(i)];
             if (result != null) {
-                visitor.visit(numbers[place(i)], result);
+                visitor.visit(numbers[slot(i)], result);
             }
         }
     }
@@ -123,14 +123,14 @@ final class Results<T> {
 
     /** Returns how many stored numbers are lower than the given one. */
     private int rank(long number) {
-        if (size == 0 || number > numbers[place(size - 1)]) {
+        if (size == 0 || number > numbers[slot(size - 1)]) {
             return size;
         }
         int low = 0;
         int high = size - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (numbers[place(middle)] < number) {
+            if (numbers[slot(middle)] < number) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -139,7 +139,7 @@ final class Results<T> {
         return low;
     }
 
-    private int place(int rank) {
+    private int slot(int rank) {
         return first + rank & numbers.length - 1;
     }
 
@@ -148,7 +148,7 @@ final class Results<T> {
         @Nullable T[] oldResults = results;
         int from = first;
         numbers = new long[2 * old.length];
-        results = places(2 * old.length);
+        results = newArray(2 * old.length);
         int head = old.length - from;
         System.arraycopy(old, from, numbers, 0, head);
         System.arraycopy(old, 0, numbers, head, from);
@@ -161,7 +161,7 @@ final class Results<T> {
     public String toString() {
         long[] all = new long[size];
         for (int i = 0; i < size; i++) {
-            all[i] = numbers[place(i)];
+            all[i] = numbers[slot(i)];
         }
         return Arrays.toString(all);
     }

@@ -152,14 +152,14 @@ public final class TypedStateMachine implements CommandHandler {
                     "its result has an unknown format; another node may run a different version");
         }
         throw switch (failures.decode(Arrays.copyOfRange(bytes, 1, bytes.length))) {
-            case Failure.Rebuilt(Throwable exception) -> TypedStateMachine.<RuntimeException>same(exception);
+            case Failure.Rebuilt(Throwable exception) -> TypedStateMachine.<RuntimeException>rethrow(exception);
             case UnknownFailure(String className, String message) -> new ApplicationFailedException(className, message);
         };
     }
 
     /** Throws an exception without wrapping it, even if it is checked, so that callers can catch its original type. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <E extends Throwable> E same(Throwable exception) throws E {
+    private static <E extends Throwable> E rethrow(Throwable exception) throws E {
         throw (E) exception;
     }
 
@@ -198,7 +198,7 @@ public final class TypedStateMachine implements CommandHandler {
         try {
             machine.batchApplied(first, last, term);
         } catch (Exception e) {
-            throw TypedStateMachine.<RuntimeException>same(e);
+            throw TypedStateMachine.<RuntimeException>rethrow(e);
         }
     }
 

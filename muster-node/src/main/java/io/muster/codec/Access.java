@@ -33,7 +33,7 @@ final class Access {
     }
 
     /** Creates an object from constructor arguments. */
-    interface Maker {
+    interface Factory {
         Object make(@Nullable Object... arguments);
     }
 
@@ -83,7 +83,7 @@ final class Access {
         };
     }
 
-    static Maker maker(Constructor<?> constructor) {
+    static Factory factory(Constructor<?> constructor) {
         int count = constructor.getParameterCount();
         MethodHandle make = open(constructor, LOOKUP::unreflectConstructor)
                 .asFixedArity()

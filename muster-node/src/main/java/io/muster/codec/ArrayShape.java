@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes arrays other than {@code byte[]}. */
 record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object> {
     /** The maximum length that is allocated before reading elements, because the stored count is untrusted. */
-    static final int TRUSTED = 1024;
+    static final int INITIAL_LENGTH_MAX = 1024;
 
     @Override
     public void write(Packer out, Object value) {
@@ -21,12 +21,12 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
     @Override
     public Object read(Unpacker in) {
         int count = in.array();
-        Object array = Array.newInstance(element, Math.min(count, TRUSTED));
+        Object array = Array.newInstance(element, Math.min(count, INITIAL_LENGTH_MAX));
         for (int i = 0; i < count; i++) {
-            int room = Array.getLength(array);
-            if (i == room) {
-                Object larger = Array.newInstance(element, (int) Math.min(count, 2L * room));
-                System.arraycopy(array, 0, larger, 0, room);
+            int capacity = Array.getLength(array);
+            if (i == capacity) {
+                Object larger = Array.newInstance(element, (int) Math.min(count, 2L * capacity));
+                System.arraycopy(array, 0, larger, 0, capacity);
                 array = larger;
             }
             Array.set(array, i, inner.take(in));

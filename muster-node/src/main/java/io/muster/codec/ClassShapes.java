@@ -48,7 +48,7 @@ final class ClassShapes {
             checkNames(raw, members, place);
             Class<?>[] parameters =
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-            shape.complete(members, Access.maker(raw.getDeclaredConstructor(parameters)));
+            shape.complete(members, Access.factory(raw.getDeclaredConstructor(parameters)));
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         } catch (NoSuchMethodException e) {
@@ -99,12 +99,12 @@ final class ClassShapes {
                         place,
                         raw.getSimpleName()
                                 + " has no constructor without parameters, and none that takes exactly its fields",
-                        "Add one (it may be private), make it a record, or " + UnsupportedTypes.WAYS_OUT);
+                        "Add one (it may be private), make it a record, or " + UnsupportedTypes.ALTERNATIVES);
             }
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
             List<Field> fields = owned.stream().map(OwnedField::field).toList();
-            shape.complete(members, match.maker(fields));
+            shape.complete(members, match.factory(fields));
             if (!fields.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()))) {
                 shape.beMutable();
             }
@@ -154,7 +154,7 @@ final class ClassShapes {
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
             members.sort(Comparator.comparing(member -> member.names().stored()));
-            shape.complete(members, Access.maker(constructor));
+            shape.complete(members, Access.factory(constructor));
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         }

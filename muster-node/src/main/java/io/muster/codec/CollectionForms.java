@@ -36,7 +36,7 @@ final class CollectionForms {
     private static final byte[] TWO_ELEMENTS = {(byte) 0x92};
 
     /** Whether a class overrides the behavior of a JDK collection, as a size-bounded map does. */
-    private static final ClassValue<Boolean> BEHAVES = new ClassValue<>() {
+    private static final ClassValue<Boolean> OVERRIDES_BEHAVIOR = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             boolean overrides = false;
@@ -89,8 +89,12 @@ final class CollectionForms {
 
     /** Writes the name of a collection's class and sort order if the decoder would otherwise create different ones. */
     static void begin(
-            Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
-        String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
+            Packer out,
+            Collection<Object> value,
+            @Nullable Object initial,
+            Class<?> declared,
+            Containers.Kind<?> kind) {
+        String form = out.exact() ? other(value, initial, kind) : outsideState(out, value, initial, declared, kind);
         if (form != null) {
             out.map(1);
             out.end();
@@ -100,8 +104,12 @@ final class CollectionForms {
 
     /** Writes the name of a map's class and sort order if the decoder would otherwise create different ones. */
     static void begin(
-            Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
-        String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
+            Packer out,
+            Map<Object, Object> value,
+            @Nullable Object initial,
+            Class<?> declared,
+            Containers.Kind<?> kind) {
+        String form = out.exact() ? other(value, initial, kind) : outsideState(out, value, initial, declared, kind);
         if (form != null) {
             out.tuple(2);
             out.string(form);
@@ -113,10 +121,10 @@ final class CollectionForms {
      * and sort order if that must be written, and otherwise null.
      */
     private static @Nullable String outsideState(
-            Packer out, Object value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+            Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
         if (out.sortOrders() == SortOrders.Policy.IGNORE
                 || !SortOrders.sorts(value)
-                || !SortOrders.lost(value, made, declared, kind)) {
+                || !SortOrders.lost(value, initial, declared, kind)) {
             return null;
         }
         Class<?> type = kind.sorted()
@@ -134,13 +142,13 @@ final class CollectionForms {
         throw SortOrders.refusal(value, declared);
     }
 
-    private static @Nullable String other(Object value, @Nullable Object made, Containers.Kind<?> kind) {
+    private static @Nullable String other(Object value, @Nullable Object initial, Containers.Kind<?> kind) {
         Class<?> usual = kind.type();
         Class<?> type = value.getClass();
         Order order = Order.of(value);
-        boolean same = made == null
+        boolean same = initial == null
                 ? type == usual && order == Order.NATURAL
-                : type == made.getClass() && order == Order.of(made);
+                : type == initial.getClass() && order == Order.of(initial);
         if (same) {
             return null;
         }
@@ -155,13 +163,13 @@ final class CollectionForms {
                     "a " + name + " with a custom comparator, which cannot be restored",
                     "Keep it in a field that the constructor initializes, or use natural or reverse order");
         }
-        if (!known && BEHAVES.get(type)) {
+        if (!known && OVERRIDES_BEHAVIOR.get(type)) {
             throw new NotEncodableException(
                     "",
                     "a " + type.getName() + ", which overrides its superclass and cannot be restored",
                     "Keep it in a field that the constructor initializes, or move its logic into the write");
         }
-        if (!known && kind.sorted() && order != Order.OWN && order != Order.of(made)) {
+        if (!known && kind.sorted() && order != Order.OWN && order != Order.of(initial)) {
             // A view, such as a descending map, is restored as the usual class in the same order.
             return usual.getSimpleName() + order.suffix;
         }
@@ -178,13 +186,13 @@ final class CollectionForms {
             return null;
         }
         String form = in.string();
-        Collection<Object> made;
+        Collection<Object> empty;
         if (form.equals("EnumSet")) {
-            made = elements instanceof EnumShape constants ? EnumSet.noneOf(constants.type()) : null;
+            empty = elements instanceof EnumShape constants ? EnumSet.noneOf(constants.type()) : null;
         } else {
-            made = make(in, form, COLLECTIONS);
+            empty = make(in, form, COLLECTIONS);
         }
-        return declared.isInstance(made) ? made : null;
+        return declared.isInstance(empty) ? empty : null;
     }
 
     /**
@@ -197,13 +205,13 @@ final class CollectionForms {
             return null;
         }
         String form = in.string();
-        Map<Object, Object> made;
+        Map<Object, Object> empty;
         if (form.equals("EnumMap")) {
-            made = keys instanceof EnumShape constants ? new EnumMap(constants.type()) : null;
+            empty = keys instanceof EnumShape constants ? new EnumMap(constants.type()) : null;
         } else {
-            made = make(in, form, MAPS);
+            empty = make(in, form, MAPS);
         }
-        return declared.isInstance(made) ? made : null;
+        return declared.isInstance(empty) ? empty : null;
     }
 
     @SuppressWarnings("unchecked") // the encoded collection used this comparator for the same elements

@@ -17,16 +17,16 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     }
 
     @Override
-    public void put(Packer out, @Nullable Collection<Object> value, @Nullable Object made) {
+    public void put(Packer out, @Nullable Collection<Object> value, @Nullable Object initial) {
         if (value == null) {
             out.nil();
         } else {
-            write(out, value, made);
+            write(out, value, initial);
         }
     }
 
-    private void write(Packer out, Collection<Object> value, @Nullable Object made) {
-        CollectionForms.begin(out, value, made, declared, kind);
+    private void write(Packer out, Collection<Object> value, @Nullable Object initial) {
+        CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.array(count);
         if (out.canWait(count) && inner.immutable(new HashSet<>())) {
@@ -75,7 +75,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
 
     @Override
     @SuppressWarnings("unchecked") // the field is declared as a collection of such elements
-    public @Nullable Collection<Object> refill(Unpacker in, @Nullable Object made) {
+    public @Nullable Collection<Object> refill(Unpacker in, @Nullable Object initial) {
         if (in.nil()) {
             return null;
         }
@@ -83,10 +83,10 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         if (asked != null) {
             return fill(in, asked);
         }
-        if (made instanceof Collection<?> there && Containers.emptied(there, there::clear)) {
+        if (initial instanceof Collection<?> there && Containers.tryClear(there, there::clear)) {
             return fill(in, (Collection<Object>) there);
         }
-        return fill(in, kind.make().apply(Containers.comparator(made)));
+        return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
     /** Does nothing and returns true, because an unmodifiable collection in a final field needs no restoring. */

@@ -54,7 +54,7 @@ final class Containers {
      * Whether a collection class is modifiable. It is false for {@code List.of()} and the like, which may be shared and
      * some of which accept {@code clear} without an exception.
      */
-    private static final ClassValue<Boolean> CHANGES = new ClassValue<>() {
+    private static final ClassValue<Boolean> MODIFIABLE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             String home = type.getNestHost().getName();
@@ -221,8 +221,8 @@ final class Containers {
     }
 
     /** Clears a container, and returns false if it is unmodifiable. */
-    static boolean emptied(Object container, Runnable clear) {
-        if (!CHANGES.get(container.getClass())) {
+    static boolean tryClear(Object container, Runnable clear) {
+        if (!MODIFIABLE.get(container.getClass())) {
             return false;
         }
         try {

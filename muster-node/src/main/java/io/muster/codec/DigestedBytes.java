@@ -3,7 +3,7 @@ package io.muster.codec;
 /** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
 public abstract class DigestedBytes {
     /** The minimum length for caching the digest. Hashing a shorter value is cheaper than a volatile write. */
-    private static final int REMEMBERED_FROM = 64;
+    private static final int CACHED_LENGTH_MIN = 64;
 
     private volatile long digest;
 
@@ -11,7 +11,7 @@ public abstract class DigestedBytes {
     protected DigestedBytes() {}
 
     final long digestOf(byte[] encoded) {
-        if (encoded.length < REMEMBERED_FROM) {
+        if (encoded.length < CACHED_LENGTH_MIN) {
             return Digests.of(encoded);
         }
         if (digest == 0) {

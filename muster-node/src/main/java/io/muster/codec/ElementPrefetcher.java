@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * by cache misses; overlapping them cuts the time for a million entries almost in half.
  */
 final class ElementPrefetcher {
-    private static final int AT_ONCE = 128;
-    private static final int ROOM_MAX = 4 << 10;
+    private static final int BATCH_SIZE = 128;
+    private static final int RESERVE_MAX = 4 << 10;
 
     private final @Nullable Object[] gathered;
     private int size;
@@ -23,7 +23,7 @@ final class ElementPrefetcher {
      * @param sorted the number of elements or entries that {@link #sort} orders, or 0 to keep their order
      */
     ElementPrefetcher(long places, int sorted) {
-        gathered = new @Nullable Object[(int) Math.max(2, Math.min(AT_ONCE, places))];
+        gathered = new @Nullable Object[(int) Math.max(2, Math.min(BATCH_SIZE, places))];
         begins = new int[sorted];
     }
 
@@ -41,10 +41,10 @@ final class ElementPrefetcher {
         int chars = 0;
         for (int i = 0; i < size; i++) {
             if (gathered[i] instanceof String text) {
-                chars += Math.min(ROOM_MAX, text.length());
+                chars += Math.min(RESERVE_MAX, text.length());
             }
         }
-        out.room(Math.min(ROOM_MAX, chars));
+        out.reserve(Math.min(RESERVE_MAX, chars));
         int count = size;
         size = 0;
         return count;

@@ -29,10 +29,10 @@ final class FailureText {
             // If getMessage fails, the class name alone describes the failure.
             return null;
         }
-        return message == null || madeUp(thrown.getClass(), message) ? null : wellFormed(message);
+        return message == null || isJvmGenerated(thrown.getClass(), message) ? null : wellFormed(message);
     }
 
-    private static boolean madeUp(Class<?> type, String message) {
+    private static boolean isJvmGenerated(Class<?> type, String message) {
         if (type == NullPointerException.class) {
             return message.startsWith("Cannot ");
         }

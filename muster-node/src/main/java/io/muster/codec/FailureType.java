@@ -34,7 +34,7 @@ final class FailureType {
 
     /** A constructor, and for each parameter the index of a field, or {@link #MESSAGE} or {@link #CAUSE}. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Rebuilder(Access.Maker maker, int[] sources, int fieldCount) {}
+    private record Rebuilder(Access.Factory factory, int[] sources, int fieldCount) {}
 
     private FailureType(Class<?> type, Members fields, List<Rebuilder> rebuilders) {
         this.type = type;
@@ -54,9 +54,9 @@ final class FailureType {
                     OwnedField.of(new Resolved(type, List.of()), place, f -> names.add(f.getName()), search)) {
                 ShapeBuilder builder = codecs.builder();
                 Shape<Object> shape = owned.shape(builder, place);
-                boolean sound = builder.problems().isEmpty();
+                boolean supported = builder.problems().isEmpty();
                 codecs.keep(builder, problems);
-                if (sound) {
+                if (supported) {
                     String name = owned.field().getName();
                     members.add(new Members.Member(
                             Names.of(name), Access.getter(owned.field()), Access.setter(owned.field()), shape));
@@ -91,7 +91,7 @@ final class FailureType {
                     ? 0
                     : (int) Arrays.stream(sources).filter(s -> s >= 0).count();
             if (sources != null && count > 0) {
-                found.add(new Rebuilder(Access.maker(constructor), sources, count));
+                found.add(new Rebuilder(Access.factory(constructor), sources, count));
             }
         }
         found.sort(Comparator.comparingInt(Rebuilder::fieldCount).reversed());
@@ -106,7 +106,7 @@ final class FailureType {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);
             // The module system denies access to non-public constructors of the JDK.
             if (Modifier.isPublic(constructor.getModifiers()) || !UnsupportedTypes.isPlatform(type)) {
-                found.add(new Rebuilder(Access.maker(constructor), sources, 0));
+                found.add(new Rebuilder(Access.factory(constructor), sources, 0));
             }
         } catch (NoSuchMethodException e) {
             // The caller tries the next signature.
@@ -210,7 +210,7 @@ final class FailureType {
             }
         }
         try {
-            Throwable made = (Throwable) rebuilder.maker().make(arguments);
+            Throwable made = (Throwable) rebuilder.factory().make(arguments);
             for (int i = 0; values != null && i < taken.length; i++) {
                 Access.Setter setter = fields.member(i).setter();
                 if (!taken[i] && setter != null) {

@@ -25,7 +25,7 @@ public final class Frozen implements StateWriter {
      */
     static final int BYTES_MAX = 8 << 20;
 
-    private final List<Consumer<Packer>> pieces = new ArrayList<>();
+    private final List<Consumer<Packer>> parts = new ArrayList<>();
     private long bytes;
     /** The path of the value being encoded, kept for the error message in case its deferred encoding fails. */
     private String place = "";
@@ -68,7 +68,7 @@ public final class Frozen implements StateWriter {
 
     void add(Consumer<Packer> content) {
         String where = place;
-        pieces.add(out -> {
+        parts.add(out -> {
             try {
                 content.accept(out);
             } catch (RuntimeException e) {
@@ -85,7 +85,7 @@ public final class Frozen implements StateWriter {
     @Override
     public void write(OutputStream to) {
         Packer out = new Packer(to);
-        pieces.forEach(piece -> piece.accept(out));
+        parts.forEach(part -> part.accept(out));
         out.flush();
     }
 
@@ -103,7 +103,7 @@ public final class Frozen implements StateWriter {
                 throw new IOException("more than " + BYTES_MAX + " bytes");
             }
             byte[] packed = Arrays.copyOfRange(source, offset, offset + count);
-            pieces.add(out -> out.raw(packed));
+            parts.add(out -> out.raw(packed));
         }
     }
 }

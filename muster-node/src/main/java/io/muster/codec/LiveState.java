@@ -30,21 +30,21 @@ public final class LiveState {
     private final Map<String, Integer> indexes = new HashMap<>();
     private final RemovedMembers removed;
     private final Object instance;
-    private final @Nullable Object[] made;
+    private final @Nullable Object[] initial;
     private final byte[] blank;
 
     LiveState(List<StateField> fields, Object instance, RemovedMembers removed) {
         this.fields = fields;
         this.removed = removed;
         this.instance = instance;
-        this.made = new @Nullable Object[fields.size()];
-        for (int i = 0; i < made.length; i++) {
+        this.initial = new @Nullable Object[fields.size()];
+        for (int i = 0; i < initial.length; i++) {
             for (String owner : fields.get(i).owner().accepted()) {
                 for (String name : fields.get(i).names().accepted()) {
                     indexes.put(owner + "." + name, i);
                 }
             }
-            made[i] = fields.get(i).value(instance);
+            initial[i] = fields.get(i).value(instance);
         }
         // A stream has no size limit, and the initial state may hold a large array.
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -66,8 +66,8 @@ public final class LiveState {
             out.string(field.storedId());
         }
         out.beExact();
-        for (int i = 0; i < made.length; i++) {
-            fields.get(i).write(out, instance, made[i]);
+        for (int i = 0; i < initial.length; i++) {
+            fields.get(i).write(out, instance, initial[i]);
         }
     }
 
@@ -109,7 +109,7 @@ public final class LiveState {
             if (place == NONE) {
                 in.skip();
             } else {
-                fields.get(place).read(in, instance, made[place]);
+                fields.get(place).read(in, instance, initial[place]);
             }
         }
     }

@@ -17,16 +17,16 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     }
 
     @Override
-    public void put(Packer out, @Nullable Map<Object, Object> value, @Nullable Object made) {
+    public void put(Packer out, @Nullable Map<Object, Object> value, @Nullable Object initial) {
         if (value == null) {
             out.nil();
         } else {
-            write(out, value, made);
+            write(out, value, initial);
         }
     }
 
-    private void write(Packer out, Map<Object, Object> value, @Nullable Object made) {
-        CollectionForms.begin(out, value, made, declared, kind);
+    private void write(Packer out, Map<Object, Object> value, @Nullable Object initial) {
+        CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.map(count);
         if (out.canWait(count) && key.immutable(new HashSet<>()) && inner.immutable(new HashSet<>())) {
@@ -79,7 +79,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
 
     @Override
     @SuppressWarnings("unchecked") // the field is declared as a map of such keys and values
-    public @Nullable Map<Object, Object> refill(Unpacker in, @Nullable Object made) {
+    public @Nullable Map<Object, Object> refill(Unpacker in, @Nullable Object initial) {
         if (in.nil()) {
             return null;
         }
@@ -87,10 +87,10 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         if (asked != null) {
             return fill(in, asked);
         }
-        if (made instanceof Map<?, ?> there && Containers.emptied(there, there::clear)) {
+        if (initial instanceof Map<?, ?> there && Containers.tryClear(there, there::clear)) {
             return fill(in, (Map<Object, Object>) there);
         }
-        return fill(in, kind.make().apply(Containers.comparator(made)));
+        return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
     /** Does nothing and returns true, because an unmodifiable map in a final field needs no restoring. */

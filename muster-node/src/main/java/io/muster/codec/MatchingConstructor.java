@@ -69,8 +69,8 @@ record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
      * Returns a factory that takes the field values in the given order. It overwrites any field that the constructor
      * set to a different value, so that repeated decoding cannot alter the data.
      */
-    Access.Maker maker(List<Field> order) {
-        Access.Maker make = Access.maker(constructor);
+    Access.Factory factory(List<Field> order) {
+        Access.Factory make = Access.factory(constructor);
         int[] sources = fields.stream().mapToInt(order::indexOf).toArray();
         List<Access.Getter> getters = order.stream().map(Access::getter).toList();
         List<Access.Setter> setters = order.stream().map(Access::setter).toList();

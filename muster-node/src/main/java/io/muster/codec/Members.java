@@ -99,15 +99,15 @@ final class Members {
     /**
      * Writes all members.
      *
-     * @param made a newly constructed instance, if the decoder will refill one
+     * @param initial a newly constructed instance, if the decoder will refill one
      */
-    void write(Packer out, Object target, @Nullable Object made) {
+    void write(Packer out, Object target, @Nullable Object initial) {
         Member[] present = present(target);
         out.map(present.length);
         for (Member member : present) {
             out.raw(member.packed().bytes());
             try {
-                Object there = made == null ? null : member.getter().get(made);
+                Object there = initial == null ? null : member.getter().get(initial);
                 member.shape().put(out, member.getter().get(target), there);
             } catch (NotEncodableException e) {
                 throw e.within(owner + "." + member.name());
@@ -159,11 +159,11 @@ final class Members {
     /**
      * Reads all members in the bytes; {@link RemovedMembers} decides about unknown ones.
      *
-     * @param made a newly constructed instance whose collections are refilled, or null
-     * @return one value per member; a missing member has its value in {@code made}, or else is zero, null or empty
+     * @param initial a newly constructed instance whose collections are refilled, or null
+     * @return one value per member; a missing member has its value in {@code initial}, or else is zero, null or empty
      */
     @Nullable
-    Object[] read(Unpacker in, @Nullable Object made) {
+    Object[] read(Unpacker in, @Nullable Object initial) {
         @Nullable Object[] values = new @Nullable Object[list.length];
         boolean[] seen = new boolean[list.length];
         int pairs = in.map();
@@ -183,7 +183,7 @@ final class Members {
             } else {
                 Member member = list[index];
                 seen[index] = true;
-                Object present = made == null ? null : member.getter().get(made);
+                Object present = initial == null ? null : member.getter().get(initial);
                 values[index] = member.shape().refill(in, present);
             }
         }
@@ -193,9 +193,9 @@ final class Members {
         }
         for (int i = 0; i < list.length; i++) {
             if (!seen[i]) {
-                values[i] = made == null
+                values[i] = initial == null
                         ? list[i].shape().missing()
-                        : list[i].getter().get(made);
+                        : list[i].getter().get(initial);
             }
         }
         return values;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
     private Members members;
-    private Access.Maker maker;
+    private Access.Factory factory;
     /** A newly constructed instance, which is never modified. Created on first use, possibly twice. */
     private volatile @Nullable Object sample;
 
@@ -15,14 +15,14 @@ final class ObjectShape implements Shape<Object> {
     ObjectShape(Class<?> type) {
         this.type = type;
         members = new Members(type.getSimpleName(), List.of(), null);
-        maker = arguments -> {
+        factory = arguments -> {
             throw new IllegalStateException(type + " is not complete");
         };
     }
 
-    void complete(List<Members.Member> fields, Access.Maker constructor) {
+    void complete(List<Members.Member> fields, Access.Factory constructor) {
         members = new Members(type.getSimpleName(), fields, new RemovedMembers(type));
-        maker = constructor;
+        factory = constructor;
     }
 
     Members members() {
@@ -30,13 +30,13 @@ final class ObjectShape implements Shape<Object> {
     }
 
     Object make() {
-        return maker.make();
+        return factory.make();
     }
 
     private Object sample() {
         Object known = sample;
         if (known == null) {
-            known = maker.make();
+            known = factory.make();
             sample = known;
         }
         return known;
@@ -79,7 +79,7 @@ final class ObjectShape implements Shape<Object> {
         long position = in.position();
         Object made;
         try {
-            made = maker.make();
+            made = factory.make();
         } catch (RuntimeException e) {
             throw new MalformedValueException(position, "cannot instantiate " + type.getSimpleName() + ": " + e, e);
         }

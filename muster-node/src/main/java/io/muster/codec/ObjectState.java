@@ -44,13 +44,13 @@ public final class ObjectState {
             boolean graph = field.isAnnotationPresent(ObjectGraph.class);
             Shape<Object> shape =
                     graph ? GraphShape.of(field, owned.place(place), builder) : owned.shape(builder, place);
-            boolean sound = builder.problems().isEmpty();
+            boolean supported = builder.problems().isEmpty();
             List<CodecProblem> ofField = new ArrayList<>();
             codecs.keep(builder, ofField);
             String orNot = "; or make " + owned.id() + " transient, if it is not state or you save it yourself";
             ofField.forEach(p -> problems.add(new CodecProblem(p.kind(), p.path(), p.reason(), p.advice() + orNot)));
             boolean constant = Modifier.isFinal(field.getModifiers()) && shape.immutable(new HashSet<>());
-            if (!sound || constant) {
+            if (!supported || constant) {
                 continue;
             }
             String path = owned.place(place).path();

@@ -417,17 +417,17 @@ public final class Packer {
     }
 
     /** Reserves buffer space. */
-    void room(int bytes) {
+    void reserve(int bytes) {
         ensure(bytes);
     }
 
     private void ensure(int more) {
         if (more > buffer.length - size) {
-            makeRoom(more);
+            drainOrGrow(more);
         }
     }
 
-    private void makeRoom(int more) {
+    private void drainOrGrow(int more) {
         if (sink != null) {
             drain(sink);
             if (more <= buffer.length) {

@@ -17,7 +17,7 @@ final class RecordShape implements Shape<Object> {
     private final BitSet added = new BitSet();
     private boolean mutable;
     private Members members;
-    private Access.Maker maker;
+    private Access.Factory factory;
 
     /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
     RecordShape(Class<?> type) {
@@ -29,14 +29,14 @@ final class RecordShape implements Shape<Object> {
             added.set(i, components[i].isAnnotationPresent(Added.class));
         }
         members = new Members(name, List.of(), null);
-        maker = arguments -> {
+        factory = arguments -> {
             throw new IllegalStateException(name + " is not complete");
         };
     }
 
-    void complete(List<Members.Member> components, Access.Maker canonical) {
+    void complete(List<Members.Member> components, Access.Factory canonical) {
         members = new Members(name, components, removed, added);
-        maker = canonical;
+        factory = canonical;
     }
 
     /** Notes that the class has a field that is not final. */
@@ -49,7 +49,7 @@ final class RecordShape implements Shape<Object> {
     }
 
     Object make(@Nullable Object[] values) {
-        return maker.make(values);
+        return factory.make(values);
     }
 
     private void checkClass(Object value) {
@@ -70,7 +70,7 @@ final class RecordShape implements Shape<Object> {
         long position = in.position();
         @Nullable Object[] values = members.read(in, null);
         try {
-            return maker.make(values);
+            return factory.make(values);
         } catch (RuntimeException e) {
             // The exception may quote a sensitive value.
             boolean open = SensitiveMembers.of(this).isEmpty();

@@ -59,10 +59,10 @@ interface Shape<T> {
     }
 
     /**
-     * Like {@link #take}, but fills {@code made} if it is a modifiable collection. A collection that a constructor
+     * Like {@link #take}, but fills {@code initial} if it is a modifiable collection. A collection that a constructor
      * created thus keeps its class and comparator. Other objects are not modified.
      */
-    default @Nullable T refill(Unpacker in, @Nullable Object made) {
+    default @Nullable T refill(Unpacker in, @Nullable Object initial) {
         return take(in);
     }
 
@@ -83,9 +83,9 @@ interface Shape<T> {
     }
 
     /**
-     * Writes the nullable value of a field. {@code made} is the field's initial value, which the decoder will refill.
+     * Writes a nullable field. {@code initial} is its value after construction, which decoding will refill.
      */
-    default void put(Packer out, @Nullable T value, @Nullable Object made) {
+    default void put(Packer out, @Nullable T value, @Nullable Object initial) {
         put(out, value);
     }
 

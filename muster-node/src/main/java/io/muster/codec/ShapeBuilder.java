@@ -27,8 +27,9 @@ final class ShapeBuilder {
     private static final int PROBLEMS_MAX = 1_000;
     private static final List<Class<?>> OPTIONALS =
             List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
-    private static final String CLOSE_IT =
-            "Declare a record, an enum, a sealed interface or a final class instead, or " + UnsupportedTypes.WAYS_OUT;
+    private static final String OPEN_TYPE_ADVICE =
+            "Declare a record, an enum, a sealed interface or a final class instead, or "
+                    + UnsupportedTypes.ALTERNATIVES;
 
     /** The placeholder for an unsupported type, which lets the builder find further problems. */
     private static final Shape<Object> BROKEN = Scalars.NOTHING;
@@ -164,7 +165,10 @@ final class ShapeBuilder {
         }
         if (found == null && fresh.size() >= TYPES_MAX) {
             return problem(
-                    CodecProblem.Kind.OPEN_TYPE, place, "more than " + TYPES_MAX + " types are reachable", CLOSE_IT);
+                    CodecProblem.Kind.OPEN_TYPE,
+                    place,
+                    "more than " + TYPES_MAX + " types are reachable",
+                    OPEN_TYPE_ADVICE);
         }
         if (found == null) {
             found = compose(type, place);
@@ -216,7 +220,11 @@ final class ShapeBuilder {
         }
         if (Modifier.isAbstract(raw.getModifiers())) {
             String kind = raw.isInterface() ? "interface " : "abstract class ";
-            return problem(CodecProblem.Kind.OPEN_TYPE, place, kind + raw.getSimpleName() + " is not sealed", CLOSE_IT);
+            return problem(
+                    CodecProblem.Kind.OPEN_TYPE,
+                    place,
+                    kind + raw.getSimpleName() + " is not sealed",
+                    OPEN_TYPE_ADVICE);
         }
         return classes.ofObject(type, place);
     }

@@ -57,12 +57,12 @@ final class SortOrders {
     /**
      * Returns whether the decoded copy of a sorted container would behave differently.
      *
-     * @param made the container that the reader will refill, if a constructor creates one
+     * @param initial the container that the reader will refill, if a constructor creates one
      */
-    static boolean lost(Object value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+    static boolean lost(Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
         Comparator<?> own = comparator(value);
-        if (sorts(made) || kind.sorted()) {
-            Comparator<?> other = comparator(made);
+        if (sorts(initial) || kind.sorted()) {
+            Comparator<?> other = comparator(initial);
             // Each run of a constructor creates another instance of a composed comparator.
             return own == null ? other != null : (other == null || own.getClass() != other.getClass());
         }

@@ -60,23 +60,23 @@ public final class StateField {
     /**
      * Writes the value of the field.
      *
-     * @param made the field's initial value, which the decoder will refill
+     * @param initial the field's initial value, which the decoder will refill
      */
-    void write(Packer out, Object instance, @Nullable Object made) {
-        codec.write(out, getter.get(instance), made);
+    void write(Packer out, Object instance, @Nullable Object initial) {
+        codec.write(out, getter.get(instance), initial);
     }
 
     /**
      * Reads the value of the field, and refills its initial value where possible.
      *
-     * @param made the field's initial value, which a final field keeps if it can
+     * @param initial the field's initial value, which a final field keeps if it can
      */
-    void read(Unpacker in, Object instance, @Nullable Object made) {
-        Object value = codec.refill(in, made);
+    void read(Unpacker in, Object instance, @Nullable Object initial) {
+        Object value = codec.refill(in, initial);
         boolean moved = Modifier.isFinal(field.getModifiers())
                 && value != null
-                && made != null
-                && (value == made || codec.move(value, made));
+                && initial != null
+                && (value == initial || codec.move(value, initial));
         if (!moved) {
             Access.setter(field).set(instance, value);
         }

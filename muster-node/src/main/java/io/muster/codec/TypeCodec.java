@@ -122,11 +122,11 @@ public final class TypeCodec<T> {
         write(out, value, null);
     }
 
-    /** Appends the value of a field whose initial value is {@code made}. */
-    void write(Packer out, @Nullable T value, @Nullable Object made) {
+    /** Appends the value of a field whose initial value is {@code initial}. */
+    void write(Packer out, @Nullable T value, @Nullable Object initial) {
         out.at(where);
         try {
-            shape.put(out, value, made);
+            shape.put(out, value, initial);
         } catch (RuntimeException e) {
             throw NotEncodableException.of(where, e);
         }
@@ -145,11 +145,11 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Like {@link #read}, but reuses {@code made}, the field's initial value, if it is a modifiable collection. */
+    /** Like {@link #read}, but reuses {@code initial}, the field's initial value, if it is a modifiable collection. */
     @Nullable
-    T refill(Unpacker in, @Nullable Object made) {
+    T refill(Unpacker in, @Nullable Object initial) {
         try {
-            return shape.refill(in, made);
+            return shape.refill(in, initial);
         } catch (RuntimeException e) {
             throw MalformedValueException.of(where, in, e);
         }

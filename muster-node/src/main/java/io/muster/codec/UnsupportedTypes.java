@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The types that are deliberately unsupported, each with a recommended alternative. */
 final class UnsupportedTypes {
     /** The closing words of an error message, which explain how to store an unsupported type anyway. */
-    static final String WAYS_OUT =
+    static final String ALTERNATIVES =
             "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the types and examples";
 
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
@@ -51,7 +51,7 @@ final class UnsupportedTypes {
                     type.getSimpleName() + " is open: any class may implement it",
                     "Declare a concrete type or a sealed one");
         }
-        return closed(type, "Use another type, or " + WAYS_OUT);
+        return closed(type, "Use another type, or " + ALTERNATIVES);
     }
 
     private static Refusal closed(Class<?> type, String advice) {

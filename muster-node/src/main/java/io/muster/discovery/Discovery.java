@@ -30,7 +30,7 @@ public final class Discovery {
             Comparator.comparing(PeerAddress::host).thenComparing(PeerAddress::port);
 
     private final String name;
-    private final Lookup.Question<PeerAddress> question;
+    private final Lookup.Query<PeerAddress> query;
     private final long pauseNanos;
     private final Runnable whenAnswered;
     private @Nullable Lookup<PeerAddress> lookup;
@@ -41,12 +41,12 @@ public final class Discovery {
     private volatile List<PeerAddress> known = List.of();
     private String failure = "";
 
-    Discovery(String name, Lookup.Question<PeerAddress> question, Duration pause, Runnable whenAnswered) {
+    Discovery(String name, Lookup.Query<PeerAddress> query, Duration pause, Runnable whenAnswered) {
         if (pause.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("muster.discovery.poll-interval: " + pause + " is not positive");
         }
         this.name = name;
-        this.question = question;
+        this.query = query;
         this.pauseNanos = pause.toNanos();
         this.whenAnswered = whenAnswered;
     }
@@ -63,7 +63,7 @@ public final class Discovery {
             throw new IllegalArgumentException(
                     "muster.discovery.dns: '" + name + ":" + port + "' needs a host name and a port of 1-65535");
         }
-        Lookup.Question<PeerAddress> all = () -> resolver.resolve(name).stream()
+        Lookup.Query<PeerAddress> all = () -> resolver.resolve(name).stream()
                 .map(address -> PeerAddress.unnamed(address.getHostAddress(), port))
                 .toList();
         return new Discovery(name, all, pause, whenAnswered);
@@ -89,7 +89,7 @@ public final class Discovery {
             asked = true;
             lookups.increment();
             askAt = nowNanos + pauseNanos;
-            lookup = Lookup.start(name, question, whenAnswered);
+            lookup = Lookup.start(name, query, whenAnswered);
         }
         Lookup<PeerAddress> running = lookup;
         List<PeerAddress> found = running == null ? null : running.found();
@@ -116,16 +116,6 @@ public final class Discovery {
         }
         known = next;
         return next;
-    }
-
-    /**
-     * When {@link #poll} should be called again, unless it is woken before.
-     *
-     * @param nowNanos monotonic time
-     * @return nanoseconds from now, 0 if it is time
-     */
-    public long untilNextNanos(long nowNanos) {
-        return asked ? Math.max(0, askAt - nowNanos) : 0;
     }
 
     /** Returns the sorted addresses from the last lookup that found any. */

@@ -54,7 +54,7 @@ public final class DirectoryLock implements AutoCloseable {
                     e);
         }
         if (!Files.exists(directory.resolve(IdentityFile.NAME))) {
-            FileDevice.forceWayTo(directory);
+            FileDevice.forceParents(directory);
         }
         return take(directory, false);
     }

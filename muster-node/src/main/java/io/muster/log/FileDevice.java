@@ -47,12 +47,12 @@ public final class FileDevice implements LogDevice {
      */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL).asReadOnlyBuffer();
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Set<OpenOption> access;
     private final FileWatch watch = new FileWatch();
-    private volatile Duration patience = Duration.ZERO;
+    private volatile Duration openTimeout = Duration.ZERO;
 
     /**
      * Creates a device for a directory, creating the directory if it is missing.
@@ -82,7 +82,7 @@ public final class FileDevice implements LogDevice {
      *     has deleted, moved or replaced a file in use; the device then rejects all access by name.
      */
     public Runnable supervise() {
-        patience = PATIENCE;
+        openTimeout = OPEN_TIMEOUT;
         if (exists(DirectoryLock.NAME)) {
             watch.opened(this, path(DirectoryLock.NAME));
         }
@@ -136,7 +136,7 @@ public final class FileDevice implements LogDevice {
     }
 
     /** Syncs the parents of a directory, which another program may have just created. */
-    static void forceWayTo(Path path) {
+    static void forceParents(Path path) {
         for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
             try {
                 forcePath(above, Duration.ZERO);
@@ -235,11 +235,11 @@ public final class FileDevice implements LogDevice {
             Path parent = path.getParent();
             if (parent != null) {
                 makeDirectory(parent);
-                demandRoom(path, parent, size);
+                requireSpace(path, parent, size);
             }
             OpenFile file = new OpenFile(
                     path,
-                    FileOpener.open(patience, () -> FileChannel.open(path, createOptions(), fileMode(path))),
+                    FileOpener.open(openTimeout, () -> FileChannel.open(path, createOptions(), fileMode(path))),
                     watch);
             try {
                 file.fill(size);
@@ -254,7 +254,7 @@ public final class FileDevice implements LogDevice {
     }
 
     /** Throws if a new file would not fit, so that the attempt does not fill a disk that other programs share. */
-    private static void demandRoom(Path path, Path parent, long size) throws IOException {
+    private static void requireSpace(Path path, Path parent, long size) throws IOException {
         long usable = room(parent);
         if (usable < size) {
             String text = path + ": not enough space, the file needs " + size + " bytes and " + usable + " are left";
@@ -323,7 +323,7 @@ public final class FileDevice implements LogDevice {
     public File open(String name) {
         try {
             Path path = checked(name);
-            return new OpenFile(path, FileOpener.open(patience, () -> FileChannel.open(path, access)), watch);
+            return new OpenFile(path, FileOpener.open(openTimeout, () -> FileChannel.open(path, access)), watch);
         } catch (IOException e) {
             throw refused(path(name), e);
         }
@@ -354,18 +354,19 @@ public final class FileDevice implements LogDevice {
     @Override
     public void forceDirectory(String name) {
         try {
-            forcePath(realDirectory(name), patience);
+            forcePath(realDirectory(name), openTimeout);
         } catch (IOException e) {
             throw refused(directory.resolve(name), e);
         }
     }
 
-    private static void forcePath(Path path, Duration patience) throws IOException {
+    private static void forcePath(Path path, Duration openTimeout) throws IOException {
         if (WINDOWS) {
             return; // Windows cannot open directories, and its file systems journal the names.
         }
         boolean interrupted = Thread.interrupted();
-        try (FileChannel channel = FileOpener.open(patience, () -> FileChannel.open(path, StandardOpenOption.READ))) {
+        try (FileChannel channel =
+                FileOpener.open(openTimeout, () -> FileChannel.open(path, StandardOpenOption.READ))) {
             channel.force(true);
         } finally {
             restoreInterrupt(interrupted);

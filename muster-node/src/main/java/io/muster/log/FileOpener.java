@@ -27,8 +27,8 @@ final class FileOpener {
     private FileOpener() {}
 
     /** Opens a file, retrying until the timeout while file descriptors or kernel memory are exhausted. */
-    static <T> T open(Duration patience, Attempt<T> attempt) throws IOException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    static <T> T open(Duration openTimeout, Attempt<T> attempt) throws IOException {
+        long deadline = System.nanoTime() + openTimeout.toNanos();
         boolean warned = false;
         while (true) {
             try {

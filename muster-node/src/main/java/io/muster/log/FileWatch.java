@@ -33,7 +33,7 @@ final class FileWatch {
 
     /** Watches a file that exists, unless it is temporary. */
     void add(Path path) {
-        if (lasting(path)) {
+        if (isPermanent(path)) {
             files.add(path);
         }
     }
@@ -42,7 +42,7 @@ final class FileWatch {
     void opened(Object handle, Path path) {
         add(path);
         try {
-            Object key = lasting(path) ? attributes(path).fileKey() : null;
+            Object key = isPermanent(path) ? attributes(path).fileKey() : null;
             if (key != null) {
                 open.put(handle, new Opened(path, key));
             }
@@ -115,7 +115,7 @@ final class FileWatch {
         return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static boolean lasting(Path path) {
+    private static boolean isPermanent(Path path) {
         String name = path.toString();
         return !name.endsWith(".tmp") && !name.endsWith(".part") && !name.endsWith(".bad");
     }

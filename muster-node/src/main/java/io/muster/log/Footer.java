@@ -162,7 +162,7 @@ final class Footer {
     }
 
     /** Returns whether this footer equals the one that was computed from its segment. */
-    boolean says(@Nullable ByteBuffer draft) {
+    boolean matches(@Nullable ByteBuffer draft) {
         return bytes.equals(draft);
     }
 }

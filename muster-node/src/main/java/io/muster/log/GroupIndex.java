@@ -19,7 +19,7 @@ final class GroupIndex {
     private long[] places = new long[8];
     private int[] segments = new int[8];
     private int count;
-    private boolean broken = true;
+    private boolean mustIndexNext = true;
 
     /** Packs the position of a record in a segment into one number. */
     static long place(int batchOffset, int recordOffset) {
@@ -38,7 +38,7 @@ final class GroupIndex {
 
     /** Records the position of the next entry. */
     void add(long index, int segment, long place) {
-        if (broken || farFromLast(index, segment, place)) {
+        if (mustIndexNext || farFromLast(index, segment, place)) {
             if (count == indexes.length) {
                 indexes = Arrays.copyOf(indexes, count * 2);
                 places = Arrays.copyOf(places, count * 2);
@@ -48,7 +48,7 @@ final class GroupIndex {
             places[count] = place;
             segments[count] = segment;
             count++;
-            broken = false;
+            mustIndexNext = false;
         }
     }
 
@@ -71,7 +71,7 @@ final class GroupIndex {
      * Ensures that the next entry's position is indexed, because that entry does not directly follow the previous one.
      */
     void interrupt() {
-        broken = true;
+        mustIndexNext = true;
     }
 
     /** Removes the indexed positions of the entries from the given log index onward. */
@@ -79,7 +79,7 @@ final class GroupIndex {
         while (count > 0 && indexes[count - 1] >= from) {
             count--;
         }
-        broken = true;
+        mustIndexNext = true;
     }
 
     /**
@@ -94,7 +94,7 @@ final class GroupIndex {
             System.arraycopy(places, gone, places, 0, count);
             System.arraycopy(segments, gone, segments, 0, count);
         }
-        broken |= empty;
+        mustIndexNext |= empty;
     }
 
     /** Returns the array slot of the last indexed entry at or before the given log index. */

@@ -72,7 +72,7 @@ public final class IdentityFile {
         try {
             Optional<IdentityFile> found = device.exists(NAME) ? read(device) : Optional.empty();
             if (found.isPresent()) {
-                found.get().demand(owner, blockBytes);
+                found.get().require(owner, blockBytes);
                 found.get().confirmSuccessor();
                 if (!SegmentFiles.any(device)) {
                     // An earlier run may not have synced the name, and a log must never exist without this file.
@@ -80,7 +80,7 @@ public final class IdentityFile {
                 }
                 return found.get();
             }
-            demandNoLog(device);
+            requireNoLog(device);
             return create(device, owner, blockBytes, random, clock);
         } catch (UncheckedIOException e) {
             throw new LogFailedException(NAME, 0, "cannot read or create the identity of this data directory", e);
@@ -126,7 +126,7 @@ public final class IdentityFile {
         create(device, owner, old.blockBytes(), random, clock);
     }
 
-    private static void demandNoLog(LogDevice device) {
+    private static void requireNoLog(LogDevice device) {
         if (SegmentFiles.any(device)) {
             throw new LogFailedException(
                     NAME,
@@ -257,7 +257,7 @@ public final class IdentityFile {
         return slot;
     }
 
-    private void demand(LogOwner wanted, int blockBytes) {
+    private void require(LogOwner wanted, int blockBytes) {
         LogOwner found = identity.owner();
         if (!found.equals(wanted)) {
             throw new LogFailedException(

@@ -184,7 +184,7 @@ public final class LogCheck {
             String what = "the remains of an unfinished write that was never acknowledged";
             harmless(log.torn(), log.tornAt(), what);
         }
-        for (Segment segment : log.illegible()) {
+        for (Segment segment : log.damagedFooters()) {
             String what = "the footer is damaged, and the next start reads the segment instead";
             harmless(segment.name(), segment.header().limit(), what);
         }

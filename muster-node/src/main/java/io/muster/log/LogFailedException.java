@@ -26,14 +26,14 @@ public final class LogFailedException extends RuntimeException {
      * @param cause the underlying I/O error, or null
      */
     public LogFailedException(String file, long offset, String what, @Nullable Throwable cause) {
-        super(file + " at offset " + offset + ": " + what + (cause == null ? "" : " (" + said(cause) + ")"), cause);
+        super(file + " at offset " + offset + ": " + what + (cause == null ? "" : " (" + describe(cause) + ")"), cause);
         this.file = file;
         this.offset = offset;
         this.full = cause instanceof NoSpaceException;
     }
 
     /** Describes a cause. An IOException includes its class name, because its message may be only a path. */
-    private static String said(Throwable cause) {
+    private static String describe(Throwable cause) {
         return cause instanceof IOException ? cause.toString() : String.valueOf(cause.getMessage());
     }
 

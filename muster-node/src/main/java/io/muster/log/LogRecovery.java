@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogRecovery {
     private static final int READ_AHEAD = 1 << 20;
-    private static final int GLANCE = 16 << 10;
+    private static final int FOOTER_READ_AHEAD = 16 << 10;
 
     /**
      * The result of recovery.
@@ -104,44 +104,44 @@ final class LogRecovery {
      *
      * @param torn name of the segment with an unfinished write at its end, empty if there is none
      * @param tornAt the offset of the unfinished write
-     * @param illegible the segments with a damaged footer, which only slows down startup
+     * @param damagedFooters the segments with a damaged footer, which only slows down startup
      */
-    record Inspected(Groups groups, String torn, int tornAt, List<Segment> illegible) {}
+    record Inspected(Groups groups, String torn, int tornAt, List<Segment> damagedFooters) {}
 
     /** Validates the log like {@link #run} and throws the same exceptions, but modifies no file. */
     Inspected inspect() {
         List<Segment> found = files.inventory();
         if (found.isEmpty()) {
-            demandNew();
+            requireNewLog();
             return new Inspected(new Groups(), "", 0, List.of());
         }
         try (LogDevice.File first = files.open(found.getLast().name())) {
             Window window = new Window(first, READ_AHEAD);
             End end = endOf(found, window);
-            Way way = new Way(new ArrayList<>(), new ArrayList<>(), false);
-            Groups groups = replay(found, end, way, window).groups();
-            look(window, end.at.segment());
+            Pass pass = new Pass(new ArrayList<>(), new ArrayList<>(), false);
+            Groups groups = replay(found, end, pass, window).groups();
+            switchTo(window, end.at.segment());
             String torn = end.scan.restIsZero() ? "" : end.at.segment().name();
-            return new Inspected(groups, torn, end.scan.offset(), way.illegible);
+            return new Inspected(groups, torn, end.scan.offset(), pass.damagedFooters);
         } finally {
             opened.forEach(LogDevice.File::close);
         }
     }
 
-    private void demandNew() {
+    private void requireNewLog() {
         if (!identity.cleanStop() || identity.cleanBatchSeq() != 0) {
             throw new LogDamagedException(SegmentFiles.DIRECTORY, 0, 1, "all segments of the log are missing");
         }
     }
 
     private Recovered begin() {
-        demandNew();
+        requireNewLog();
         Groups groups = new Groups();
-        BatchWriter writer = new SegmentMaker(files, files.newHeader(1, segmentBytes)).first(groups.checkpoint());
+        BatchWriter writer = new SegmentBuilder(files, files.newHeader(1, segmentBytes)).first(groups.checkpoint());
         return new Recovered(groups, List.of(), writer, 2);
     }
 
-    private void look(Window window, Segment segment) {
+    private void switchTo(Window window, Segment segment) {
         LogDevice.File file = files.open(segment.name());
         opened.forEach(LogDevice.File::close);
         opened.clear();
@@ -150,26 +150,26 @@ final class LogRecovery {
     }
 
     private @Nullable ChainLink linkOf(Segment segment, Window window) {
-        look(window, segment);
+        switchTo(window, segment);
         SegmentScan.Linked linked = SegmentScan.linkOf(segment, window);
         if (linked == null) {
             return null;
         }
         ChainLink at = new ChainLink(segment, linked);
-        demandSound(at);
+        requireConsistent(at);
         return at;
     }
 
-    private static void demandSound(ChainLink at) {
+    private static void requireConsistent(ChainLink at) {
         Link link = at.link();
         Batch batch = at.linked().batch();
         boolean first = link.prevSegmentSeq() == 0;
-        boolean sound = link.segmentSeq() == at.segment().seq()
+        boolean consistent = link.segmentSeq() == at.segment().seq()
                 && link.prevSegmentSeq() < link.segmentSeq()
                 && link.prevLastBatchSeq() == batch.batchSeq() - 1
                 && link.prevLastHeaderCrc() == batch.prevHeaderCrc()
                 && first == (batch.batchSeq() == 1);
-        if (!sound) {
+        if (!consistent) {
             throw new LogDamagedException(
                     at.segment().name(), SegmentHeader.BYTES, batch.batchSeq(), "the link is inconsistent: " + link);
         }
@@ -179,9 +179,9 @@ final class LogRecovery {
     private End endOf(List<Segment> found, Window window) {
         for (int i = found.size() - 1; i >= 0; i--) {
             ChainLink at = linkOf(found.get(i), window);
-            End end = at == null ? null : survey(at, found, window);
+            End end = at == null ? null : scanToEnd(at, found, window);
             if (end != null) {
-                demandFullSize(found.subList(i, found.size()), end);
+                requireFullSize(found.subList(i, found.size()), end);
                 return end;
             }
         }
@@ -194,7 +194,7 @@ final class LogRecovery {
      * writes. A crash cannot shorten a segment, because it is preallocated. The check is skipped after a clean
      * shutdown, which records the end of the log.
      */
-    private void demandFullSize(List<Segment> newest, End end) {
+    private void requireFullSize(List<Segment> newest, End end) {
         if (identity.cleanStop()) {
             return;
         }
@@ -213,7 +213,7 @@ final class LogRecovery {
     }
 
     /** Scans a segment. Returns null if its first checkpoint is incomplete, because its first write was torn. */
-    private @Nullable End survey(ChainLink at, List<Segment> found, Window window) {
+    private @Nullable End scanToEnd(ChainLink at, List<Segment> found, Window window) {
         SegmentScan scan = at.scan(window);
         Checkpoint.Assembly checkpoints = new Checkpoint.Assembly();
         boolean endsWithMark = false;
@@ -226,19 +226,19 @@ final class LogRecovery {
             }
             endsWithMark = batch.is(Batch.MARK);
         }
-        demandUnproven(at.segment(), scan, found, window);
+        requireNoDurableBatchMissing(at.segment(), scan, found, window);
         Checkpoint opening = checkpoints.first();
         Checkpoint newest = checkpoints.newest();
         return opening == null || newest == null ? null : new End(at, scan, endsWithMark, opening, newest, records);
     }
 
     /** Throws if a missing batch is proven to have been durable. */
-    private void demandUnproven(Segment segment, SegmentScan scan, List<Segment> found, Window window) {
-        long proven = Math.max(identity.cleanBatchSeq(), scan.claimToTheEnd());
+    private void requireNoDurableBatchMissing(Segment segment, SegmentScan scan, List<Segment> found, Window window) {
+        long proven = Math.max(identity.cleanBatchSeq(), scan.highestDurableSeq());
         for (Segment other : found) {
             if (other.seq() > segment.seq()) {
-                look(window, other);
-                proven = Math.max(proven, SegmentScan.claimFrom(other, window, SegmentHeader.BYTES));
+                switchTo(window, other);
+                proven = Math.max(proven, SegmentScan.highestDurableSeqFrom(other, window, SegmentHeader.BYTES));
             }
         }
         if (scan.nextSeq() <= proven) {
@@ -274,41 +274,41 @@ final class LogRecovery {
      * The state of the pass from the oldest segment to the newest.
      *
      * @param finished collects the segments before the newest one
-     * @param illegible collects the segments with a damaged footer, unless footers are trusted
-     * @param trusting whether a footer may replace reading its segment; if false, it must match the segment
+     * @param damagedFooters collects the segments with a damaged footer, unless footers are trusted
+     * @param trustFooters whether a footer may replace reading its segment; if false, it must match the segment
      */
-    private record Way(List<Sealer.Finished> finished, List<Segment> illegible, boolean trusting) {}
+    private record Pass(List<Sealer.Finished> finished, List<Segment> damagedFooters, boolean trustFooters) {}
 
     /** Replays the segments from oldest to newest to rebuild the state of each group. */
-    private Replay replay(List<Segment> found, End end, Way way, Window window) {
-        Window glance = new Window(opened.getLast(), GLANCE);
-        Deque<ChainLink> chain = chain(found, end.at, glance);
+    private Replay replay(List<Segment> found, End end, Pass pass, Window window) {
+        Window footerWindow = new Window(opened.getLast(), FOOTER_READ_AHEAD);
+        Deque<ChainLink> chain = chain(found, end.at, footerWindow);
         long before = chain.getFirst().link().prevSegmentSeq();
         String missing = before == 0 ? "" : SegmentFiles.nameOf(before);
         Replay replay = new Replay(end.newest, end.at.segment().name(), missing);
         ChainLink at = chain.removeFirst();
         while (!chain.isEmpty()) {
             ChainLink next = chain.removeFirst();
-            replay.enter(at.segment().name(), way.finished.size());
-            if (!way.trusting) {
-                verify(at, next.link(), way, replay, window);
-            } else if (!glanceAt(at.segment(), next.link(), replay, glance)) {
+            replay.enter(at.segment().name(), pass.finished.size());
+            if (!pass.trustFooters) {
+                verify(at, next.link(), pass, replay, window);
+            } else if (!recoverFromFooter(at.segment(), next.link(), replay, footerWindow)) {
                 readSealed(at, next.link(), replay::apply, window);
             }
-            way.finished.add(new Sealer.Finished(at.segment(), next.link()));
+            pass.finished.add(new Sealer.Finished(at.segment(), next.link()));
             at = next;
         }
-        replay.enter(at.segment().name(), way.finished.size());
+        replay.enter(at.segment().name(), pass.finished.size());
         readTo(at, end.scan.nextSeq() - 1, replay::apply, window);
         return replay;
     }
 
     private Recovered read(List<Segment> found, End end, Window window) {
-        Way way = new Way(new ArrayList<>(), List.of(), true);
-        Replay replay = replay(found, end, way, window);
-        BatchWriter writer = goOn(end, found.getLast().seq() + 1, window);
+        Pass pass = new Pass(new ArrayList<>(), List.of(), true);
+        Replay replay = replay(found, end, pass, window);
+        BatchWriter writer = openWriter(end, found.getLast().seq() + 1, window);
         long nextSeq = Math.max(found.getLast().seq(), writer.segment().segmentSeq()) + 1;
-        Recovered recovered = new Recovered(replay.groups(), way.finished, writer, nextSeq);
+        Recovered recovered = new Recovered(replay.groups(), pass.finished, writer, nextSeq);
         List<Segment> others = new ArrayList<>(found);
         others.removeAll(recovered.segments());
         try {
@@ -321,9 +321,9 @@ final class LogRecovery {
     }
 
     /** Recovers a segment from its footer. Returns false if the whole segment must be read. */
-    private boolean glanceAt(Segment segment, Link next, Replay replay, Window glance) {
-        look(glance, segment);
-        Footer footer = Footer.read(segment, next, glance);
+    private boolean recoverFromFooter(Segment segment, Link next, Replay replay, Window footerWindow) {
+        switchTo(footerWindow, segment);
+        Footer footer = Footer.read(segment, next, footerWindow);
         if (footer == null || !replay.settled(footer)) {
             return false;
         }
@@ -338,7 +338,7 @@ final class LogRecovery {
     }
 
     /** Reads a segment, and checks that its footer matches its content. */
-    private void verify(ChainLink at, Link next, Way way, Replay replay, Window window) {
+    private void verify(ChainLink at, Link next, Pass pass, Replay replay, Window window) {
         Segment segment = at.segment();
         FooterBuilder draft = new FooterBuilder(segment.header());
         Batches both = (batch, offset, payload) -> {
@@ -347,12 +347,12 @@ final class LogRecovery {
         };
         readSealed(at, next, both, window);
         Footer footer = Footer.read(segment, next, window);
-        if (footer != null && !footer.says(draft.finish(next))) {
+        if (footer != null && !footer.matches(draft.finish(next))) {
             throw Footer.lie(segment, next);
         }
         int begin = window.find(segment.header().limit(), Footer.HEADER);
         if (footer == null && begin >= 0 && Footer.begins(window.buffer(), begin, segment.header())) {
-            way.illegible.add(segment);
+            pass.damagedFooters.add(segment);
         }
     }
 
@@ -365,24 +365,24 @@ final class LogRecovery {
      * Reads all batches of a finished segment. They were durable before the next segment began, so all must be intact.
      */
     private void readSealed(ChainLink at, Link next, Batches each, Window window) {
-        readTo(at, next.prevLastBatchSeq(), each, window).demandEnd(next);
+        readTo(at, next.prevLastBatchSeq(), each, window).requireEnd(next);
     }
 
     private SegmentScan readTo(ChainLink at, long last, Batches each, Window window) {
-        look(window, at.segment());
+        switchTo(window, at.segment());
         SegmentScan scan = at.scan(window);
         while (scan.nextSeq() <= last) {
-            Batch batch = scan.demand("no valid batch in a segment that was finished");
+            Batch batch = scan.require("no valid batch in a segment that was finished");
             each.batch(batch, scan.batchOffset(), scan.payload(batch));
         }
         return scan;
     }
 
-    private BatchWriter goOn(End end, long nextSeq, Window window) {
+    private BatchWriter openWriter(End end, long nextSeq, Window window) {
         long last = end.scan.nextSeq() - 1;
         Segment segment = end.at.segment();
         boolean clean = identity.cleanStop() && end.endsWithMark && last == identity.cleanBatchSeq();
-        look(window, segment);
+        switchTo(window, segment);
         if (clean && opened.getLast().size() == segment.header().bytes() && end.scan.restIsZero()) {
             // The rest of the segment is empty, without even torn bytes.
             return new BatchWriter(
@@ -396,6 +396,6 @@ final class LogRecovery {
                     last);
         }
         int bytes = Math.max(segmentBytes, segment.header().bytes());
-        return new SegmentMaker(files, files.newHeader(nextSeq, bytes)).copyOf(end, window);
+        return new SegmentBuilder(files, files.newHeader(nextSeq, bytes)).copyOf(end, window);
     }
 }

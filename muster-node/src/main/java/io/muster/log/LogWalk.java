@@ -97,7 +97,8 @@ final class LogWalk {
         try (LogDevice.File file = device.open(segment.name())) {
             Window window = new Window(file, LINK_AHEAD);
             SegmentScan.Linked linked = SegmentScan.linkOf(segment, window);
-            boolean used = linked != null || SegmentScan.claimFrom(segment, window, SegmentHeader.BYTES) > 0;
+            boolean used =
+                    linked != null || SegmentScan.highestDurableSeqFrom(segment, window, SegmentHeader.BYTES) > 0;
             return used ? new Part(segment, linked, last) : null;
         }
     }
@@ -119,7 +120,7 @@ final class LogWalk {
         while (batch != null) {
             visitor.batch(segment, scan.batchOffset(), scan.payload(batch));
             batch = scan.next();
-            if (batch == null && scan.nextSeq() <= Math.max(part.last, scan.claimToTheEnd())) {
+            if (batch == null && scan.nextSeq() <= Math.max(part.last, scan.highestDurableSeq())) {
                 visitor.damage(
                         segment.name(), scan.offset(), "no valid batch " + scan.nextSeq() + ", which was durable");
                 batch = scan.skip();

@@ -48,7 +48,7 @@ public final class MemoryLog implements LogStore {
     private volatile LogStats stats = LogStats.ZERO;
     private boolean closed;
     // Whether the log is still usable; false after a write has violated an invariant.
-    private boolean sound = true;
+    private boolean usable = true;
 
     /** Creates an empty log. */
     public MemoryLog() {}
@@ -66,11 +66,11 @@ public final class MemoryLog implements LogStore {
 
     @Override
     public void write(List<Write> unit) {
-        demandOpen();
+        checkOpen();
         if (unit.isEmpty()) {
             return;
         }
-        sound = false;
+        usable = false;
         long entries = 0;
         for (Write write : unit) {
             Group group = groups.computeIfAbsent(write.group(), id -> new Group());
@@ -84,7 +84,7 @@ public final class MemoryLog implements LogStore {
                 case Write.CompactPrefix compact -> group.startAt(compact.base());
             }
         }
-        sound = true;
+        usable = true;
         LogStats old = stats;
         stats = new LogStats(
                 old.units() + 1, old.writes() + unit.size(), old.entries() + entries, 0, 0, 0, 0, 0, old.entriesRead());
@@ -92,18 +92,18 @@ public final class MemoryLog implements LogStore {
 
     @Override
     public void forget(int group) {
-        demandOpen();
+        checkOpen();
         groups.remove(group);
     }
 
     @Override
     public void force() {
-        demandOpen();
+        checkOpen();
     }
 
     @Override
     public List<Entry> read(int group, long from, long to, long maxBytes) {
-        demandOpen();
+        checkOpen();
         Group found = groups.get(group);
         if (found == null || from <= found.state.terms().base().index()) {
             return List.of();
@@ -124,7 +124,7 @@ public final class MemoryLog implements LogStore {
 
     @Override
     public long span(int group) {
-        demandOpen();
+        checkOpen();
         Group found = groups.get(group);
         return found == null
                 ? 0
@@ -133,7 +133,7 @@ public final class MemoryLog implements LogStore {
 
     @Override
     public void mark() {
-        demandOpen();
+        checkOpen();
     }
 
     @Override
@@ -151,8 +151,8 @@ public final class MemoryLog implements LogStore {
         closed = true;
     }
 
-    private void demandOpen() {
+    private void checkOpen() {
         Invariant.check(!closed, "log", () -> "the log is used after it was closed");
-        Invariant.check(sound, "log", () -> "the log is used after it rejected a write");
+        Invariant.check(usable, "log", () -> "the log is used after it rejected a write");
     }
 }

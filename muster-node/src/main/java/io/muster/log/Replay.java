@@ -62,7 +62,7 @@ final class Replay {
                             + " of a newer version: upgrade this node",
                     null);
         }
-        demand(
+        require(
                 batch.is(Batch.LINK) == (offset == SegmentHeader.BYTES),
                 batch,
                 offset,
@@ -74,12 +74,12 @@ final class Replay {
         int at = 0;
         while (at < payload.limit()) {
             int length = RecordFormat.validLength(payload.position(at));
-            demand(length > 0, batch, offset + Batch.HEADER + at, "a damaged record in an intact batch");
+            require(length > 0, batch, offset + Batch.HEADER + at, "a damaged record in an intact batch");
             record(batch, offset, payload, at);
             records++;
             at += length;
         }
-        demand(records == batch.recordCount(), batch, offset, "the number of records is wrong");
+        require(records == batch.recordCount(), batch, offset, "the number of records is wrong");
     }
 
     /**
@@ -117,8 +117,8 @@ final class Replay {
         if (!lacking.isEmpty() && !missing.isEmpty()) {
             throw new LogDamagedException(missing, 0, 0, "the segment is missing, and " + lacking);
         }
-        demand(lacking.isEmpty(), batch, offset, "the checkpoint references missing entries: " + lacking);
-        hardStates.forEach((id, state) -> demand(
+        require(lacking.isEmpty(), batch, offset, "the checkpoint references missing entries: " + lacking);
+        hardStates.forEach((id, state) -> require(
                 groups.open(id).state.hardState().equals(state),
                 batch,
                 offset,
@@ -130,9 +130,13 @@ final class Replay {
         int type = RecordFormat.type(payload, at);
         int length = payload.getInt(at + 4);
         int expectedLength = LocalRecord.lengthOf(type);
-        demand(expectedLength < 0 || expectedLength == length, batch, offset, "a record has the wrong length");
-        demand(batch.is(Batch.LINK) == (type == LocalRecord.LINK), batch, offset, "a misplaced link");
-        demand(batch.is(Batch.CHECKPOINT) == (type == LocalRecord.CHECKPOINT), batch, offset, "a misplaced checkpoint");
+        require(expectedLength < 0 || expectedLength == length, batch, offset, "a record has the wrong length");
+        require(batch.is(Batch.LINK) == (type == LocalRecord.LINK), batch, offset, "a misplaced link");
+        require(
+                batch.is(Batch.CHECKPOINT) == (type == LocalRecord.CHECKPOINT),
+                batch,
+                offset,
+                "a misplaced checkpoint");
         try {
             if (batch.batchSeq() < start.firstBatch()) {
                 gather(payload, at, batchOffset);
@@ -169,7 +173,7 @@ final class Replay {
                 }
             }
             default -> {
-                demandKnown(type, batchOffset + Batch.HEADER + at);
+                requireKnownType(type, batchOffset + Batch.HEADER + at);
                 long place = GroupIndex.place(batchOffset, Batch.HEADER + at);
                 if (group != null
                         && group.found(
@@ -189,7 +193,7 @@ final class Replay {
             case LocalRecord.COMPACT_PREFIX -> groupOf(payload, at).startAt(LocalRecord.base(payload, at));
             case LocalRecord.GROUP_DROP -> groups.drop(RecordFormat.group(payload, at));
             default -> {
-                demandKnown(type, batchOffset + Batch.HEADER + at);
+                requireKnownType(type, batchOffset + Batch.HEADER + at);
                 Groups.Group group = groupOf(payload, at);
                 long place = GroupIndex.place(batchOffset, Batch.HEADER + at);
                 group.append(RecordFormat.index(payload, at), RecordFormat.term(payload, at), segment, place);
@@ -214,14 +218,14 @@ final class Replay {
         if (part == 0) {
             expected = groups.checkpoint();
         }
-        demand(
+        require(
                 part >= 0 && part < expected.size() && found.equals(expected.get(part)),
                 batch,
                 offset,
                 "the checkpoint differs from the preceding records");
     }
 
-    private void demandKnown(int type, int offset) {
+    private void requireKnownType(int type, int offset) {
         try {
             EntryKind.of(type);
         } catch (IllegalArgumentException e) {
@@ -229,7 +233,7 @@ final class Replay {
         }
     }
 
-    private void demand(boolean holds, Batch batch, int offset, String otherwise) {
+    private void require(boolean holds, Batch batch, int offset, String otherwise) {
         if (!holds) {
             throw new LogDamagedException(file, offset, batch.batchSeq(), otherwise);
         }

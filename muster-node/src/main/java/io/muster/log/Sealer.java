@@ -75,7 +75,7 @@ final class Sealer {
      *
      * @throws LogDamagedException if a segment is damaged, once for each segment
      */
-    void turn() {
+    void verifyNext() {
         if (closed) {
             return;
         }
@@ -96,29 +96,29 @@ final class Sealer {
         Segment segment = reading.what.segment;
         long batch = 0;
         try (LogDevice.File file = files.open(segment.name())) {
-            Window bytes = look(file);
+            Window bytes = windowOn(file);
             SegmentScan scan = reading.scan == null ? begin(segment, bytes) : reading.scan;
             reading.scan = scan;
             long until = (long) scan.offset() + slice;
             long last = reading.what.next.prevLastBatchSeq();
             while (scan.nextSeq() <= last && scan.offset() < until) {
                 batch = scan.nextSeq();
-                note(scan, segment, reading.draft);
+                verifyBatch(scan, segment, reading.draft);
             }
             if (scan.nextSeq() > last) {
-                scan.demandEnd(reading.what.next);
+                scan.requireEnd(reading.what.next);
                 seal(reading, file, bytes);
             }
             return scan.nextSeq() > last;
         } catch (LogDamagedException e) {
-            return wrong(segment, e);
+            return handleDamage(segment, e);
         } catch (UncheckedIOException e) {
             int at = reading.scan == null ? 0 : reading.scan.offset();
-            return wrong(segment, new LogDamagedException(segment.name(), at, batch, "it cannot be read: " + e));
+            return handleDamage(segment, new LogDamagedException(segment.name(), at, batch, "it cannot be read: " + e));
         }
     }
 
-    private Window look(LogDevice.File file) {
+    private Window windowOn(LogDevice.File file) {
         Window bytes = window == null ? new Window(file, READ_AHEAD) : window;
         bytes.reset(file);
         window = bytes;
@@ -134,11 +134,11 @@ final class Sealer {
                 segment, bytes, linked.batch().batchSeq(), linked.batch().prevHeaderCrc());
     }
 
-    private static void note(SegmentScan scan, Segment segment, FooterBuilder draft) {
-        Batch batch = scan.demand("no valid batch in a segment that was finished");
-        int wrong = draft.add(scan.batchOffset(), scan.payload(batch));
-        if (wrong >= 0) {
-            int at = scan.batchOffset() + Batch.HEADER + wrong;
+    private static void verifyBatch(SegmentScan scan, Segment segment, FooterBuilder draft) {
+        Batch batch = scan.require("no valid batch in a segment that was finished");
+        int damagedAt = draft.add(scan.batchOffset(), scan.payload(batch));
+        if (damagedAt >= 0) {
+            int at = scan.batchOffset() + Batch.HEADER + damagedAt;
             throw new LogDamagedException(segment.name(), at, batch.batchSeq(), "a damaged record in an intact batch");
         }
     }
@@ -147,12 +147,14 @@ final class Sealer {
         Segment segment = reading.what.segment;
         ByteBuffer draft = reading.draft.finish(reading.what.next);
         Footer present = draft == null ? null : Footer.read(segment, reading.what.next, bytes);
-        if (draft == null || hasLeft(segment) || file.size() < segment.header().bytes()) {
+        if (draft == null
+                || isReleased(segment)
+                || file.size() < segment.header().bytes()) {
             return; // The footer does not fit, or the unused end of the file is missing.
         }
         if (present == null) {
             write(segment, file, draft);
-        } else if (!present.says(draft)) {
+        } else if (!present.matches(draft)) {
             LogDamagedException lie = Footer.lie(segment, reading.what.next);
             distrust(segment);
             throw latch.trip(segment.name(), segment.header().limit(), lie.what(), lie);
@@ -170,15 +172,15 @@ final class Sealer {
     }
 
     /** Returns whether a segment was removed or the log was closed, so that its file may be in use elsewhere. */
-    private boolean hasLeft(Segment segment) {
+    private boolean isReleased(Segment segment) {
         return closed || segment.seq() < oldest;
     }
 
     /**
      * Removes the footer of a damaged segment and throws. Returns true instead if the segment is no longer in the log.
      */
-    private boolean wrong(Segment segment, LogDamagedException damage) {
-        if (hasLeft(segment)) {
+    private boolean handleDamage(Segment segment, LogDamagedException damage) {
+        if (isReleased(segment)) {
             return true;
         }
         distrust(segment);
@@ -196,7 +198,7 @@ final class Sealer {
                 file.force();
             }
         } catch (UncheckedIOException e) {
-            if (!hasLeft(segment)) {
+            if (!isReleased(segment)) {
                 throw latch.trip(segment.name(), at, "cannot mark a segment as damaged", e);
             }
         }

@@ -13,7 +13,7 @@ final class SegmentScan {
     private int prevCrc;
     private int payloadAt;
     private int batchOffset;
-    private long claim;
+    private long durableSeqSeen;
 
     /**
      * Creates a scan whose first batch must have sequence number {@code firstSeq} and name {@code prevCrc} as its
@@ -82,7 +82,7 @@ final class SegmentScan {
         offset = segment.header().align(offset + Batch.HEADER + batch.payloadBytes());
         nextSeq++;
         prevCrc = batch.headerCrc();
-        claim = Math.max(claim, batch.durableSeq());
+        durableSeqSeen = Math.max(durableSeqSeen, batch.durableSeq());
         return batch;
     }
 
@@ -91,7 +91,7 @@ final class SegmentScan {
      *
      * @throws LogDamagedException with the given description, if the batch is invalid
      */
-    Batch demand(String otherwise) {
+    Batch require(String otherwise) {
         long expected = nextSeq;
         Batch batch = next();
         if (batch == null) {
@@ -101,7 +101,7 @@ final class SegmentScan {
     }
 
     /** Checks that the scan has ended at the position and checksum recorded in the next segment's LINK record. */
-    void demandEnd(Link next) {
+    void requireEnd(Link next) {
         boolean ends =
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
         if (!ends) {
@@ -162,8 +162,8 @@ final class SegmentScan {
      * Returns the highest batch number that any valid header in the file declares durable, including headers not yet
      * scanned.
      */
-    long claimToTheEnd() {
-        return Math.max(claim, claimFrom(segment, window, offset));
+    long highestDurableSeq() {
+        return Math.max(durableSeqSeen, highestDurableSeqFrom(segment, window, offset));
     }
 
     /** Returns whether nothing was ever written after the last valid batch. */
@@ -180,7 +180,7 @@ final class SegmentScan {
     }
 
     /** Returns the highest batch number that a valid header from the given offset onward declares durable, or 0. */
-    static long claimFrom(Segment segment, Window window, int from) {
+    static long highestDurableSeqFrom(Segment segment, Window window, int from) {
         long highest = 0;
         for (int at = from;
                 at < segment.header().bytes();

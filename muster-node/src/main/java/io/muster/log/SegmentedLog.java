@@ -41,6 +41,7 @@ public final class SegmentedLog implements LogStore {
     private final Sealer sealer;
     private final SegmentFiles files;
     private final Groups groups;
+    private final SegmentCapacity capacity;
     private final Chain chain;
     private final BatchWriter writer;
     private final EntryReader reader;
@@ -66,6 +67,7 @@ public final class SegmentedLog implements LogStore {
         this.options = options;
         this.files = files;
         this.groups = recovered.groups();
+        this.capacity = new SegmentCapacity(options, groups);
         this.chain = new Chain(recovered.segments());
         this.writer = recovered.writer();
         this.file = writer.file();
@@ -91,7 +93,7 @@ public final class SegmentedLog implements LogStore {
         try {
             LogRecovery.Recovered recovered = new LogRecovery(files, identity.identity(), options.segmentBytes()).run();
             try {
-                demandRoom(recovered, options);
+                new SegmentCapacity(options, recovered.groups()).checkRecoveredGroups();
                 identity.runStarts();
             } catch (RuntimeException e) {
                 recovered.writer().file().close();
@@ -106,15 +108,6 @@ public final class SegmentedLog implements LogStore {
     /** Returns whether a data directory contains log segments. */
     public static boolean existsIn(LogDevice device) {
         return SegmentFiles.any(device);
-    }
-
-    private static void demandRoom(LogRecovery.Recovered recovered, LogOptions options) {
-        int count = recovered.groups().count();
-        if (count > options.groupsMax()) {
-            String what = "the log holds " + count + " groups, segments of " + options.segmentBytes() + " bytes hold "
-                    + options.groupsMax() + ": use larger segments";
-            throw new LogFailedException(SegmentFiles.DIRECTORY, 0, what, null);
-        }
     }
 
     @Override
@@ -132,13 +125,13 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void write(List<Write> unit) {
-        demandUsable();
+        checkUsable();
         if (unit.isEmpty()) {
             return;
         }
-        long bytes = demandSizes(unit);
+        long bytes = capacity.checkedSize(unit);
         try {
-            if (writesDone == 0 && entriesDone == 0 && !fitsHere(bytes) && fitsFresh(bytes)) {
+            if (writesDone == 0 && entriesDone == 0 && !fitsHere(bytes) && capacity.fitsNewSegment(bytes)) {
                 roll();
             }
             for (; writesDone < unit.size(); writesDone++) {
@@ -194,7 +187,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void forget(int group) {
-        demandUsable();
+        checkUsable();
         if (groups.find(group) == null) {
             return;
         }
@@ -228,58 +221,8 @@ public final class SegmentedLog implements LogStore {
         return writer.record(bytes);
     }
 
-    /** Checks the sizes of a write batch, and returns an upper bound of its size in a segment. */
-    private long demandSizes(List<Write> unit) {
-        long bytes = 0;
-        for (int i = 0; i < unit.size(); i++) {
-            Write write = unit.get(i);
-            if (groups.find(write.group()) == null && groups.count() + unit.size() > options.groupsMax()) {
-                demandGroups(unit);
-            }
-            if (write instanceof Write.Append append) {
-                for (int j = 0; j < append.entries().size(); j++) {
-                    bytes += RecordFormat.HEADER + demandSize(append.entries().get(j), write.group());
-                }
-            } else {
-                bytes += LocalRecord.HARDSTATE_BYTES;
-            }
-        }
-        // a batch that is full leaves at most one record unused, and each costs a header and padding
-        long batches = 2 * bytes / Batch.PAYLOAD_TARGET + 1;
-        return bytes + batches * (Batch.HEADER + options.blockBytes());
-    }
-
-    private int demandSize(Entry entry, int group) {
-        int size = entry.payload().size();
-        if (size > options.payloadBytesMax()) {
-            throw new IllegalArgumentException("entry " + entry.index() + " of group " + group + " has " + size
-                    + " bytes, segments of " + options.segmentBytes() + " bytes hold at most "
-                    + options.payloadBytesMax() + ": use larger segments or a smaller limit for commands");
-        }
-        return size;
-    }
-
-    private void demandGroups(List<Write> unit) {
-        long fresh = unit.stream()
-                .mapToInt(Write::group)
-                .distinct()
-                .filter(id -> groups.find(id) == null)
-                .count();
-        if (groups.count() + fresh > options.groupsMax()) {
-            throw new IllegalArgumentException("more than " + options.groupsMax() + " groups in segments of "
-                    + options.segmentBytes() + " bytes: use larger segments");
-        }
-    }
-
     private boolean fitsHere(long bytes) {
         return writer.endOffset() + bytes <= writer.segment().limit();
-    }
-
-    private boolean fitsFresh(long bytes) {
-        long states = LocalRecord.STATE_BYTES * (long) groups.count();
-        long parts = groups.count() / LocalRecord.STATES_MAX + 1L;
-        long head = SegmentHeader.BYTES + 2L * options.blockBytes() + states + parts * (128 + options.blockBytes());
-        return head + bytes <= SegmentHeader.limit(options.segmentBytes());
     }
 
     /**
@@ -328,12 +271,12 @@ public final class SegmentedLog implements LogStore {
             if (writer.fits(states)) {
                 checkpoint(states);
             } else {
-                rollIfThereIsRoom();
+                rollUnlessDiskFull();
             }
         }
     }
 
-    private void rollIfThereIsRoom() {
+    private void rollUnlessDiskFull() {
         try {
             roll();
         } catch (LogFullException later) {
@@ -343,7 +286,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void force() {
-        demandUsable();
+        checkUsable();
         if (options.force() && !writer.allDurable()) {
             forceNow();
             publish();
@@ -367,7 +310,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void mark() {
-        demandUsable();
+        checkUsable();
         if (options.force()) {
             markNow();
         }
@@ -394,7 +337,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public List<Entry> read(int group, long from, long to, long maxBytes) {
-        demandUsable();
+        checkUsable();
         Groups.Group found = groups.find(group);
         long last = found == null ? 0 : Math.min(to, found.state.terms().lastIndex());
         if (found == null || from <= found.state.terms().base().index() || from > last) {
@@ -439,7 +382,7 @@ public final class SegmentedLog implements LogStore {
     @Override
     public void prepare() {
         pool.prepare();
-        sealer.turn();
+        sealer.verifyNext();
     }
 
     @Override
@@ -475,7 +418,7 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    private void demandUsable() {
+    private void checkUsable() {
         latch.check();
         Invariant.check(!closed, "log", () -> "the log is used after it was closed");
     }

@@ -102,7 +102,7 @@ public final class SnapshotDownload {
         if (!mayAsk() || nowNanos - mayAskAt < 0) {
             return null;
         }
-        Ask ask = new Ask(asked, pieceAt(asked));
+        Ask ask = new Ask(asked, chunkLengthAt(asked));
         askNextAt(asked + ask.bytes);
         long cost = ask.bytes * 1_000_000_000L / pace.bytesPerSecond;
         // A late caller gets credit for at most one chunk, so that a pause causes no burst.
@@ -121,7 +121,7 @@ public final class SnapshotDownload {
         return (long) pace.window * pace.pieceBytes;
     }
 
-    private int pieceAt(long offset) {
+    private int chunkLengthAt(long offset) {
         return content == null ? pace.pieceBytes : (int) Math.min(pace.pieceBytes, content.bytes() - offset);
     }
 
@@ -155,7 +155,7 @@ public final class SnapshotDownload {
      * @return false if the chunk belongs to a different snapshot than the earlier ones, so that the download cannot
      *     continue
      */
-    public boolean received(SnapshotContent whole, long offset, Payload piece, long nowNanos) {
+    public boolean received(SnapshotContent whole, long offset, Payload chunk, long nowNanos) {
         if (content == null && whole.bytes() >= taken) {
             content = whole;
         }
@@ -165,9 +165,9 @@ public final class SnapshotDownload {
         boolean wanted = offset >= taken
                 && offset < Math.min(whole.bytes(), taken + windowBytes())
                 && (offset - taken) % pace.pieceBytes == 0
-                && piece.size() == pieceAt(offset);
+                && chunk.size() == chunkLengthAt(offset);
         if (wanted) {
-            arrived.putIfAbsent(offset, piece);
+            arrived.putIfAbsent(offset, chunk);
             askNextAt(asked);
         }
         if (wanted || whole.bytes() == taken) {

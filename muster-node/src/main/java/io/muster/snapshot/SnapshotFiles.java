@@ -66,7 +66,9 @@ final class SnapshotFiles implements SnapshotStore {
             for (String name : names) {
                 store.find(DIRECTORY + "/" + name);
             }
-            names.stream().filter(name -> name.endsWith(BAD)).forEach(name -> store.lookAgain(DIRECTORY + "/" + name));
+            names.stream()
+                    .filter(name -> name.endsWith(BAD))
+                    .forEach(name -> store.verifyMarked(DIRECTORY + "/" + name));
             if (!names.isEmpty() || device.exists(DIRECTORY)) {
                 // Otherwise a power loss could undo a creation or deletion that this run has already seen.
                 device.forceDirectory(DIRECTORY);
@@ -84,7 +86,7 @@ final class SnapshotFiles implements SnapshotStore {
             int group = Integer.parseUnsignedInt(snapshot.group(1), 16);
             EntryId last = new EntryId(Long.parseLong(snapshot.group(2), 16), Long.parseLong(snapshot.group(3), 16));
             snapshots.add(new HeldSnapshots.Held(name, group, last));
-            look(snapshots.lend(group, last).orElseThrow());
+            checkHeader(snapshots.lend(group, last).orElseThrow());
         } else if (part.matches()) {
             String other = parts.put(Integer.parseUnsignedInt(part.group(1), 16), name);
             if (other != null) {
@@ -95,7 +97,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    private void look(HeldSnapshots.Held held) {
+    private void checkHeader(HeldSnapshots.Held held) {
         try (SnapshotReader reader = open(held)) {
             held.intact(reader.snapshot());
         } catch (SnapshotDamagedException e) {
@@ -106,7 +108,7 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /** Verifies a snapshot that was marked as damaged, because the read error may have been transient. */
-    private void lookAgain(String marker) {
+    private void verifyMarked(String marker) {
         String name = marker.substring(0, marker.length() - BAD.length());
         Matcher snapshot = SNAPSHOT.matcher(name);
         try {
@@ -121,7 +123,7 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /** Marks a snapshot for full verification, because a start otherwise checks only its header and trailer. */
-    private void suspect(String name) {
+    private void markDamaged(String name) {
         try {
             if (!device.exists(name + BAD)) {
                 device.create(name + BAD, 0).close();
@@ -248,7 +250,7 @@ final class SnapshotFiles implements SnapshotStore {
         LogDevice.File file = null;
         try {
             file = device.open(held.name());
-            return new SnapshotFileReader(snapshots, held, file, headerOf(held, file), () -> suspect(held.name()));
+            return new SnapshotFileReader(snapshots, held, file, headerOf(held, file), () -> markDamaged(held.name()));
         } catch (RuntimeException e) {
             if (file != null) {
                 file.close();

@@ -33,7 +33,7 @@ public abstract class SnapshotWriter extends OutputStream {
     private long chunks;
     private long length;
     /** Whether this writer is still usable; false after an I/O error, when the stored content is unknown. */
-    private boolean sound = true;
+    private boolean usable = true;
 
     private boolean closed;
     private @Nullable UncheckedIOException refused;
@@ -108,7 +108,7 @@ public abstract class SnapshotWriter extends OutputStream {
      * @return false if there is no further intact chunk
      */
     public final boolean recover() {
-        demandOpen();
+        checkOpen();
         if (length + chunkBytes > expected().bytes()) {
             return false;
         }
@@ -126,7 +126,7 @@ public abstract class SnapshotWriter extends OutputStream {
 
     @Override
     public final void write(int value) {
-        demandOpen();
+        checkOpen();
         reserve(filled + 1);
         chunk[SnapshotHeader.SUM + filled] = (byte) value;
         added(1);
@@ -135,7 +135,7 @@ public abstract class SnapshotWriter extends OutputStream {
     @Override
     public final void write(byte[] source, int offset, int count) {
         Objects.checkFromIndexSize(offset, count, source.length);
-        demandOpen();
+        checkOpen();
         int from = offset;
         int end = offset + count;
         while (from < end) {
@@ -169,10 +169,10 @@ public abstract class SnapshotWriter extends OutputStream {
         ByteBuffer sealed = ByteBuffer.wrap(chunk, 0, SnapshotHeader.SUM + count);
         sealed.putInt(0, SnapshotHeader.sum(seal, chunks, chunk, SnapshotHeader.SUM, count));
         checksum.update(chunk, SnapshotHeader.SUM, count);
-        sound = false;
+        usable = false;
         onDisk(() -> put(chunks, sealed));
         chunks++;
-        sound = true;
+        usable = true;
     }
 
     private void onDisk(Runnable action) {
@@ -194,8 +194,8 @@ public abstract class SnapshotWriter extends OutputStream {
         return refused;
     }
 
-    private void demandOpen() {
-        if (closed || !sound) {
+    private void checkOpen() {
+        if (closed || !usable) {
             throw new IllegalStateException(name + (closed ? " was closed" : " cannot be written any more"));
         }
     }
@@ -208,11 +208,11 @@ public abstract class SnapshotWriter extends OutputStream {
      *     again
      */
     public final void commit() {
-        demandOpen();
+        checkOpen();
         if (filled > 0) {
             writeChunk(filled);
         }
-        sound = false;
+        usable = false;
         SnapshotContent content = new SnapshotContent(length, (int) checksum.getValue());
         if (expected != null && !expected.equals(content)) {
             close();
@@ -225,7 +225,7 @@ public abstract class SnapshotWriter extends OutputStream {
 
     /** Aborts the snapshot and deletes everything written, including resumable data. */
     public final void abort() {
-        sound = false;
+        usable = false;
         close();
     }
 
@@ -233,7 +233,7 @@ public abstract class SnapshotWriter extends OutputStream {
     public final void close() {
         if (!closed) {
             closed = true;
-            onDisk(() -> end(expected != null && sound));
+            onDisk(() -> end(expected != null && usable));
         }
     }
 }

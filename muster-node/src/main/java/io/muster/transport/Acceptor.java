@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * poll.
  */
 final class Acceptor implements SelectionHandler {
-    private static final int PER_TURN = 32;
+    private static final int ACCEPTS_PER_POLL = 32;
     private static final int BACKLOG = 256;
     private static final long PAUSE_NANOS = 100_000_000L;
 
@@ -64,7 +64,7 @@ final class Acceptor implements SelectionHandler {
 
     @Override
     public void ready() {
-        for (int i = 0; i < PER_TURN; i++) {
+        for (int i = 0; i < ACCEPTS_PER_POLL; i++) {
             try {
                 SocketChannel accepted = channel.accept();
                 if (accepted == null) {
@@ -92,7 +92,7 @@ final class Acceptor implements SelectionHandler {
             log.ended(remote.getAddress().getHostAddress(), DisconnectReason.TOO_MANY, full, table.now);
             return;
         }
-        makeRoom(remote.getAddress());
+        evictUnidentified(remote.getAddress());
         SelectionKey link;
         try {
             accepted.configureBlocking(false);
@@ -111,14 +111,14 @@ final class Acceptor implements SelectionHandler {
      * Closes the oldest connection with a pending handshake if there are too many. Members complete the handshake
      * quickly, so idle clients cannot lock them out.
      */
-    private void makeRoom(InetAddress address) {
+    private void evictUnidentified(InetAddress address) {
         LinkBounds bounds = table.config.bounds();
-        if (table.strangersFrom(address) >= bounds.greetingPerAddress()) {
+        if (table.unidentifiedFrom(address) >= bounds.greetingPerAddress()) {
             end(
-                    table.oldestStranger(address),
+                    table.oldestUnidentified(address),
                     "at most " + bounds.greetingPerAddress() + " pending handshakes per address");
-        } else if (table.strangers() >= bounds.greeting()) {
-            end(table.oldestStranger(null), "at most " + bounds.greeting() + " pending handshakes");
+        } else if (table.unidentified() >= bounds.greeting()) {
+            end(table.oldestUnidentified(null), "at most " + bounds.greeting() + " pending handshakes");
         }
     }
 

@@ -22,7 +22,7 @@ final class Dial {
     long notBefore;
 
     /** Whether the current connection attempt is waiting for a DNS lookup. */
-    boolean looking;
+    boolean resolving;
 
     /** The running DNS lookup, or null. If it outlasts a connection attempt, the next attempt reuses it. */
     @Nullable

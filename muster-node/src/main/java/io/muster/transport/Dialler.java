@@ -20,7 +20,7 @@ final class Dialler {
     /**
      * The divisor of the maximum back-off after a refused connection, which usually means that the peer is restarting.
      */
-    private static final int SOONER = 4;
+    private static final int UNREACHABLE_BACKOFF_DIVISOR = 4;
 
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
 
@@ -61,7 +61,7 @@ final class Dialler {
         if (dial.link != null || dial.finished) {
             return table.now + LinkTable.FAR_NANOS;
         }
-        if (dial.looking) {
+        if (dial.resolving) {
             return awaitLookup(dial);
         }
         if (table.now - dial.notBefore < 0) {
@@ -76,7 +76,7 @@ final class Dialler {
             String host = dial.address().host();
             dial.lookup = Lookup.start(host, () -> resolver.resolve(host), whenResolved);
         }
-        dial.looking = true;
+        dial.resolving = true;
         dial.notBefore = table.now + table.config.timing().connect().toNanos();
         return awaitLookup(dial);
     }
@@ -100,7 +100,7 @@ final class Dialler {
         if (found == null && !late) {
             return dial.notBefore;
         }
-        dial.looking = false;
+        dial.resolving = false;
         String failure = found == null ? "no answer from the resolver" : "";
         if (lookup != null && found != null) {
             failure = lookup.failure();
@@ -172,8 +172,8 @@ final class Dialler {
         int doublings = Math.min(dial.failed() - 1, 20);
         long pause = Math.min(max, min << doublings);
         if (reason == DisconnectReason.UNREACHABLE) {
-            pause = Math.min(pause, Math.max(min, max / SOONER));
-        } else if (reason.lasting()) {
+            pause = Math.min(pause, Math.max(min, max / UNREACHABLE_BACKOFF_DIVISOR));
+        } else if (reason.isPersistent()) {
             pause = max;
         }
         dial.notBefore = table.now + pause / 2 + random.nextLong(pause / 2 + 1);

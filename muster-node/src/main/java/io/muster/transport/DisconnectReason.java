@@ -110,7 +110,7 @@ public enum DisconnectReason {
     }
 
     /** Returns whether the rejection has a cause that will not go away by itself. */
-    boolean lasting() {
+    boolean isPersistent() {
         return switch (this) {
             case BAD_MAGIC,
                     BAD_HELLO,

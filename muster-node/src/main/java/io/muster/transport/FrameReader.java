@@ -17,9 +17,9 @@ final class FrameReader {
      * The initial buffer size, enough for the magic bytes and one handshake frame. This buffer is on the heap, so that
      * unauthenticated clients cannot use up direct memory.
      */
-    private static final int FIRST = WireVersion.MAGIC_BYTES + HelloCodec.FRAME_BYTES_MAX;
+    private static final int INITIAL_BYTES = WireVersion.MAGIC_BYTES + HelloCodec.FRAME_BYTES_MAX;
     /** The buffer size of an established connection. */
-    private static final int USUAL = 64 << 10;
+    private static final int STANDARD_BYTES = 64 << 10;
 
     /** The result of checking the magic bytes. */
     enum Magic {
@@ -30,7 +30,7 @@ final class FrameReader {
 
     private final MemoryBudget memory;
     /** The receive buffer. The unconsumed bytes lie between {@code start} and its position. */
-    private ByteBuffer buffer = ByteBuffer.allocate(FIRST);
+    private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
     /** A duplicate of {@code buffer} with an independent position and limit, used to return frames without copying. */
     private ByteBuffer view = buffer.duplicate();
 
@@ -75,10 +75,10 @@ final class FrameReader {
 
     /** Switches to the buffer of an established connection, keeping the received bytes. */
     void establish() {
-        if (buffer.capacity() == USUAL) {
+        if (buffer.capacity() == STANDARD_BYTES) {
             return;
         }
-        ByteBuffer larger = ByteBuffer.allocateDirect(USUAL);
+        ByteBuffer larger = ByteBuffer.allocateDirect(STANDARD_BYTES);
         larger.put(buffer.flip().position(start));
         buffer = larger;
         view = buffer.duplicate();
@@ -114,7 +114,7 @@ final class FrameReader {
         }
         view.limit(buffer.position()).position(start);
         int total = FrameCodec.frameBytes(view, frameBytesMax);
-        if (total > buffer.capacity() && buffer.capacity() < USUAL) {
+        if (total > buffer.capacity() && buffer.capacity() < STANDARD_BYTES) {
             // Only tickets are this long before the handshake, and TLS has authenticated their sender.
             establish();
             return incomplete();

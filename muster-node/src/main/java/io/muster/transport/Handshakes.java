@@ -119,14 +119,15 @@ final class Handshakes {
                             + table.config.node().nodeId() + "'");
             return;
         }
-        if (peer.isTwice(theirs.incarnation())) {
+        if (peer.isDuplicateProcess(theirs.incarnation())) {
             link.refuse(
                     DisconnectReason.DUPLICATE_ID,
                     "two processes have muster.node.id '" + theirs.nodeId() + "' and alternately connect to '"
                             + table.config.node().nodeId() + "'; give every node its own id");
             return;
         }
-        HandshakePolicy.Refusal refusal = table.config.policy().admit(theirs, peer.isOther(theirs.incarnation()));
+        HandshakePolicy.Refusal refusal =
+                table.config.policy().admit(theirs, peer.isConnectedAsOther(theirs.incarnation()));
         if (refusal != null) {
             link.refuse(refusal.reason(), refusal.text());
             return;
@@ -138,7 +139,7 @@ final class Handshakes {
             dial.succeeded();
         }
         Lane lane = Lane.of(theirs.lane());
-        replaceOlder(peer, lane, peer.isAnotherLife(theirs.incarnation()));
+        replaceOlder(peer, lane, peer.recordIncarnation(theirs.incarnation()));
         peer.link(lane, link);
         link.establish(peer, lane, theirs.frameBytes());
         table.stats.add(TransportStats.Counter.ESTABLISHED, 1);
@@ -154,11 +155,11 @@ final class Handshakes {
     }
 
     /** Closes the peer's existing connection on this lane. If the peer has restarted, closes those on both lanes. */
-    private static void replaceOlder(Peer peer, Lane lane, boolean anotherLife) {
+    private static void replaceOlder(Peer peer, Lane lane, boolean restarted) {
         for (Lane each : Lane.values()) {
             Link old = peer.link(each);
-            if (old != null && (each == lane || anotherLife)) {
-                old.end(DisconnectReason.REPLACED, anotherLife ? "the peer has restarted" : "the peer has reconnected");
+            if (old != null && (each == lane || restarted)) {
+                old.end(DisconnectReason.REPLACED, restarted ? "the peer has restarted" : "the peer has reconnected");
             }
         }
     }

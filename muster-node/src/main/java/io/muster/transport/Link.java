@@ -33,11 +33,9 @@ final class Link implements SelectionHandler {
         CLOSED
     }
 
-    private static final int READ_BYTES_PER_TURN = 1 << 20;
+    private static final int READ_BYTES_PER_POLL = 1 << 20;
     private static final int DRAIN_BYTES_MAX = 1 << 20;
     private static final long DRAIN_NANOS = 1_000_000_000L;
-    /** The time per byte (256 KiB/s) that a large frame may take to arrive, in addition to one election timeout. */
-    private static final long BYTE_NANOS = 1_000_000_000L >> 18;
 
     private final LinkTable table;
     private final LinkEvents events;
@@ -48,6 +46,7 @@ final class Link implements SelectionHandler {
     private final String remote;
     private final Outbox outbox = new Outbox();
     private final FrameReader reader;
+    private final KeepAlive keepAlive;
 
     private State state;
     private boolean magicSeen;
@@ -57,12 +56,6 @@ final class Link implements SelectionHandler {
     /** The time at which the current state times out; unused while the link is UP. */
     private long deadline;
 
-    private long heardAt;
-    private long spokeAt;
-    /** The deadline of the large frame that is arriving, which holds memory that other links may need. */
-    private long wholeBy;
-
-    private int arriving; // its length, 0 if there is none
     private @Nullable Peer peer;
     private @Nullable Lane lane;
     private int peerFrameBytes;
@@ -84,8 +77,7 @@ final class Link implements SelectionHandler {
                 dial == null ? remoteAddress.getHostAddress() : dial.address().toString();
         this.reader = new FrameReader(table.memory);
         this.state = dial == null ? State.GREETING : State.CONNECTING;
-        this.heardAt = table.now;
-        this.spokeAt = table.now;
+        this.keepAlive = new KeepAlive(table);
         LinkTiming timing = table.config.timing();
         this.deadline = table.now + (dial == null ? timing.handshake() : timing.connect()).toNanos();
         key.attach(this);
@@ -117,20 +109,20 @@ final class Link implements SelectionHandler {
         return channel;
     }
 
+    KeepAlive keepAlive() {
+        return keepAlive;
+    }
+
     InetAddress remoteAddress() {
         return remoteAddress;
     }
 
-    boolean isStranger() {
+    boolean isUnidentified() {
         return dial == null && (state == State.GREETING || state == State.DRAINING);
     }
 
     boolean isUp() {
         return state == State.UP;
-    }
-
-    long heardAt() {
-        return heardAt;
     }
 
     /** Returns the maximum frame size that both nodes accept. */
@@ -175,7 +167,7 @@ final class Link implements SelectionHandler {
     /** Queues the protocol's magic bytes, and starts the handshake if this node dialled. */
     void open() {
         outbox.reserve(WireVersion.MAGIC_BYTES).putLong(WireVersion.MAGIC);
-        touched();
+        scheduleFlush();
         events.onOpen(this);
     }
 
@@ -185,7 +177,7 @@ final class Link implements SelectionHandler {
         lane = on;
         peerFrameBytes = Math.min(frameBytesOfPeer, table.limits.frameBytes());
         state = State.UP;
-        heardAt = table.now;
+        keepAlive.received();
         reader.establish();
         table.wakeAt(onTimer());
     }
@@ -193,7 +185,7 @@ final class Link implements SelectionHandler {
     /** Queues an encoded frame, regardless of the send buffer's limit. */
     void send(ByteBuffer frame) {
         outbox.reserve(frame.remaining()).put(frame);
-        touched();
+        scheduleFlush();
     }
 
     /** Returns whether the send buffer has space for a frame of this size. */
@@ -201,13 +193,13 @@ final class Link implements SelectionHandler {
         return outbox.fits(bytes, table.config.bounds().outboxBytes());
     }
 
-    /** Reserves space for a frame that {@link #fits}. Call {@link #touched()} after encoding it. */
+    /** Reserves space for a frame that {@link #fits}. Call {@link #scheduleFlush()} after encoding it. */
     ByteBuffer reserve(int bytes) {
         return outbox.reserve(bytes);
     }
 
     /** Schedules the queued bytes for the next flush. */
-    void touched() {
+    void scheduleFlush() {
         if (!dirty) {
             dirty = true;
             table.markDirty(this);
@@ -227,7 +219,7 @@ final class Link implements SelectionHandler {
             channel.flush();
             int written = outbox.isEmpty() ? 0 : outbox.writeTo(channel);
             if (written > 0) {
-                spokeAt = table.now;
+                keepAlive.sent();
                 table.stats.add(TransportStats.Counter.BYTES_OUT, written);
                 table.stats.add(TransportStats.Counter.WRITES, 1);
             }
@@ -255,10 +247,10 @@ final class Link implements SelectionHandler {
 
     private void receive() {
         try {
-            int budget = READ_BYTES_PER_TURN;
+            int budget = READ_BYTES_PER_POLL;
             while ((budget > 0 || channel.hasBuffered()) && state != State.CLOSED && !paused) {
                 ByteBuffer space = reader.space();
-                int room = space.remaining();
+                int free = space.remaining();
                 int read = channel.read(space);
                 if (read <= 0) {
                     if (read < 0) {
@@ -266,11 +258,11 @@ final class Link implements SelectionHandler {
                     }
                     return;
                 }
-                heardAt = table.now;
+                keepAlive.received();
                 budget -= read;
                 table.stats.add(TransportStats.Counter.BYTES_IN, read);
                 take();
-                if (read < room && !channel.hasBuffered()) {
+                if (read < free && !channel.hasBuffered()) {
                     // The socket is empty; if the end of the stream follows, select says so at once.
                     return;
                 }
@@ -309,21 +301,14 @@ final class Link implements SelectionHandler {
                 ByteBuffer frame = reader.next(table.limits, max);
                 if (frame == null) {
                     pause(reader.starved());
-                    watch(reader.filling());
+                    keepAlive.awaitFrame(reader.filling());
                     return;
                 }
-                arriving = 0;
+                keepAlive.frameComplete();
                 dispatch(frame);
             }
         } catch (FrameException e) {
             refuse(DisconnectReason.of(e, state == State.UP), String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void watch(int bytes) {
-        if (bytes != arriving) {
-            arriving = bytes;
-            wholeBy = table.now + table.config.timing().election().toNanos() + bytes * BYTE_NANOS;
         }
     }
 
@@ -361,7 +346,7 @@ final class Link implements SelectionHandler {
         if (kind == FrameKind.GOODBYE) {
             LinkFrames.Goodbye goodbye = LinkFrames.goodbye(frame, table.limits);
             DisconnectReason reason = DisconnectReason.of(goodbye.code());
-            end(reason == null ? DisconnectReason.CLOSED_BY_PEER : reason, LinkLog.SAYS + goodbye.text());
+            end(reason == null ? DisconnectReason.CLOSED_BY_PEER : reason, LinkLog.PEER_REASON_PREFIX + goodbye.text());
             return;
         }
         checkPlace(kind, state == State.UP);
@@ -369,7 +354,7 @@ final class Link implements SelectionHandler {
         // A peer that pings and does not read gets no answers beyond the bound.
         if (kind == FrameKind.PING && fits(LinkFrames.PING_BYTES)) {
             LinkFrames.putPong(nanos, outbox.reserve(LinkFrames.PING_BYTES));
-            touched();
+            scheduleFlush();
         }
     }
 
@@ -390,7 +375,7 @@ final class Link implements SelectionHandler {
     /** Resumes reading if memory is available again. */
     void resume() {
         if (paused && state == State.UP) {
-            heardAt = table.now;
+            keepAlive.received();
             take();
             if (channel.hasBuffered()) {
                 read();
@@ -418,28 +403,16 @@ final class Link implements SelectionHandler {
     }
 
     private long stayUp() {
-        LinkTiming timing = table.config.timing();
-        long idleAt = table.listeningSince(heardAt) + timing.election().toNanos();
-        boolean idle = !paused && table.now - idleAt >= 0;
-        if (idle || (arriving > 0 && table.now - wholeBy >= 0)) {
-            String text = idle
-                    ? "nothing received for " + timing.election()
-                    : "a frame of " + arriving + " bytes has stalled";
-            end(DisconnectReason.IDLE, text);
+        String timeout = keepAlive.timeout(paused);
+        if (timeout != null) {
+            end(DisconnectReason.IDLE, timeout);
             return table.now + LinkTable.FAR_NANOS;
         }
-        long pingNanos = timing.heartbeat().toNanos();
-        if (table.now - spokeAt >= pingNanos && outbox.isEmpty()) {
+        if (keepAlive.isPingDue() && outbox.isEmpty()) {
             LinkFrames.putPing(table.now, outbox.reserve(LinkFrames.PING_BYTES));
-            touched();
+            scheduleFlush();
         }
-        long pingAt = table.now - spokeAt >= pingNanos ? table.now + pingNanos : spokeAt + pingNanos;
-        return !paused && idleAt - pingAt < 0 ? idleAt : pingAt;
-    }
-
-    void forgive() {
-        heardAt = table.forgiven(heardAt);
-        arriving = 0; // Its deadline starts again at its next bytes.
+        return keepAlive.nextCheck(paused);
     }
 
     /** Sends a goodbye frame with the reason, if possible, and then closes the link. */

@@ -22,7 +22,8 @@ public record LinkBounds(
     public LinkBounds {
         if (outboxBytes < FrameLimits.ROOM || connections < 1 || greeting < 1 || greetingPerAddress < 1) {
             throw new IllegalArgumentException("link bounds must be positive, and an outbox must hold "
-                    + FrameLimits.ROOM + " bytes: outbox=" + outboxBytes + " connections=" + connections + " greeting="
+                    + FrameLimits.ROOM + " bytes: outbox=" + outboxBytes + " connections=" + connections
+                    + " greeting="
                     + greeting + " greetingPerAddress=" + greetingPerAddress);
         }
         var unused = new FrameLimits(frameBytes, entryBytes, 0);

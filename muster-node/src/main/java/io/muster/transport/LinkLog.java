@@ -11,7 +11,7 @@ import java.util.Map;
 final class LinkLog {
     private static final System.Logger LOG = System.getLogger("io.muster.transport");
     /** The prefix that marks a disconnect message as received from the peer. */
-    static final String SAYS = "says: ";
+    static final String PEER_REASON_PREFIX = "says: ";
 
     private static final long PAUSE_NANOS = 30_000_000_000L;
     private static final int REMEMBERED_MAX = 512;

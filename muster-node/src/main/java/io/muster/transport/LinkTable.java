@@ -36,7 +36,8 @@ final class LinkTable {
     /** The time of the next timer check, at or before the earliest deadline. */
     private long wakeAt;
 
-    private long forgivenAt;
+    /** The time at which this process last resumed after a pause, such as a long garbage collection. */
+    long resumedAt;
 
     LinkTable(TransportConfig config, TransportStats stats, long now, Runnable wakeup) {
         this.wakeup = wakeup;
@@ -46,7 +47,7 @@ final class LinkTable {
         this.limits = config.bounds().frames();
         this.memory = new MemoryBudget(Math.max(FrameLimits.FRAME_BYTES_MAX, limits.frameBytes()));
         this.now = now;
-        this.forgivenAt = now - 1;
+        this.resumedAt = now - 1;
         this.wakeAt = now + FAR_NANOS;
     }
 
@@ -70,10 +71,10 @@ final class LinkTable {
     }
 
     /** Counts the accepted connections that have not completed the handshake or are being rejected. */
-    int strangers() {
+    int unidentified() {
         int count = 0;
         for (Link link : links) {
-            if (link.isStranger()) {
+            if (link.isUnidentified()) {
                 count++;
             }
         }
@@ -81,10 +82,10 @@ final class LinkTable {
     }
 
     /** Counts the inbound connections from one address that have not completed the handshake or are being rejected. */
-    int strangersFrom(InetAddress address) {
+    int unidentifiedFrom(InetAddress address) {
         int count = 0;
         for (Link link : links) {
-            if (link.isStranger() && address.equals(link.remoteAddress())) {
+            if (link.isUnidentified() && address.equals(link.remoteAddress())) {
                 count++;
             }
         }
@@ -93,9 +94,9 @@ final class LinkTable {
 
     /** Returns the oldest accepted connection without a handshake, from one address or from any. */
     @Nullable
-    Link oldestStranger(@Nullable InetAddress address) {
+    Link oldestUnidentified(@Nullable InetAddress address) {
         for (Link link : links) {
-            if (link.isStranger() && (address == null || address.equals(link.remoteAddress()))) {
+            if (link.isUnidentified() && (address == null || address.equals(link.remoteAddress()))) {
                 return link;
             }
         }
@@ -192,24 +193,11 @@ final class LinkTable {
     /**
      * Restarts the idle timers after this process was paused, so that the pause does not count as silence of the peers.
      */
-    void forgive() {
+    void excludeProcessPause() {
         for (Link link : links) {
-            link.forgive();
+            link.keepAlive().excludeProcessPause();
         }
-        forgivenAt = now;
-    }
-
-    /**
-     * Returns a peer's last-heard time, adjusted after a pause of this process. It is moved to now, since the peer may
-     * have been paused too. This happens only once per silence, so that repeated pauses cannot hide a dead peer.
-     */
-    long forgiven(long heardAt) {
-        return heardAt - forgivenAt > 0 ? now : heardAt;
-    }
-
-    /** Returns when a peer's silence began, not counting the last pause of this process. */
-    long listeningSince(long heardAt) {
-        return forgivenAt - heardAt > 0 ? forgivenAt : heardAt;
+        resumedAt = now;
     }
 
     /** Records that a link has started or stopped waiting for memory for a large frame. */

@@ -18,7 +18,7 @@ public final class Lookup<T> {
      * @param <T> the result type
      */
     @FunctionalInterface
-    public interface Question<T> {
+    public interface Query<T> {
         /**
          * Performs the lookup. It may block, and never runs on the transport thread.
          *
@@ -40,19 +40,19 @@ public final class Lookup<T> {
      *
      * @param whenDone called on the lookup's thread when the result is available
      */
-    public static <T> Lookup<T> start(String name, Question<T> question, Runnable whenDone) {
+    public static <T> Lookup<T> start(String name, Query<T> query, Runnable whenDone) {
         return start(
                 name,
-                question,
+                query,
                 whenDone,
                 Thread.ofPlatform().daemon().name("muster-lookup-" + name).factory());
     }
 
-    static <T> Lookup<T> start(String name, Question<T> question, Runnable whenDone, ThreadFactory threads) {
+    static <T> Lookup<T> start(String name, Query<T> query, Runnable whenDone, ThreadFactory threads) {
         Lookup<T> lookup = new Lookup<>(name);
         Thread thread = threads.newThread(() -> {
             try {
-                lookup.found = List.copyOf(question.ask());
+                lookup.found = List.copyOf(query.ask());
             } catch (Throwable e) {
                 lookup.failure = String.valueOf(e.getMessage());
             } finally {

@@ -46,7 +46,7 @@ public final class NioTransport implements Transport {
     private final LinkLog log;
     private final long ownKey;
     /** Events that have not been passed to the receiver yet. */
-    private final Queue<Consumer<Receiver>> news = new ArrayDeque<>();
+    private final Queue<Consumer<Receiver>> pendingEvents = new ArrayDeque<>();
 
     private final AtomicBoolean sleeping = new AtomicBoolean();
     private volatile boolean woken;
@@ -64,13 +64,13 @@ public final class NioTransport implements Transport {
         this.table = new LinkTable(config, stats, nanoClock.getAsLong(), this::wakeup);
         this.peers = new PeerTable(ownKey);
         this.log = new LinkLog(config.node().nodeId());
-        this.handshakes = new Handshakes(table, peers, log, news::add);
+        this.handshakes = new Handshakes(table, peers, log, pendingEvents::add);
         PeerAuthentication authentication = config.authentication();
         this.tickets = authentication == null
                 ? null
                 : new TicketExchange(authentication, table, log, handshakes, this::resolved);
         this.selector = sockets.selector();
-        LinkEvents events = new Decisions();
+        LinkEvents events = new EventRouter();
         this.dialler = new Dialler(table, events, selector, new Dialler.Lookups(resolver, this::resolved), random, log);
         this.acceptor = new Acceptor(table, events, selector, sockets.listener(), log);
     }
@@ -128,14 +128,14 @@ public final class NioTransport implements Transport {
     }
 
     @Override
-    public void poll(long timeoutNanos, Receiver hears) {
+    public void poll(long timeoutNanos, Receiver target) {
         enter();
-        receiver = hears;
+        receiver = target;
         try {
             setTime(0);
-            boolean told = tell();
+            boolean delivered = deliverEvents();
             table.flush();
-            await(told || !news.isEmpty() ? 0 : Math.min(timeoutNanos, table.untilTimer()));
+            await(delivered || !pendingEvents.isEmpty() ? 0 : Math.min(timeoutNanos, table.untilTimer()));
             for (SelectionKey key : selector.selectedKeys()) {
                 if (key.attachment() instanceof SelectionHandler ready) {
                     ready.ready();
@@ -148,7 +148,7 @@ public final class NioTransport implements Transport {
                 resolved = false;
                 runTimers();
             }
-            tell();
+            deliverEvents();
         } catch (IOException e) {
             throw new UncheckedIOException("the selector failed", e);
         } finally {
@@ -185,13 +185,13 @@ public final class NioTransport implements Transport {
     }
 
     /** Reads the clock, and returns true if more time has passed than expected, as after a pause of this process. */
-    private boolean setTime(long meant) {
+    private boolean setTime(long expectedNanos) {
         long before = table.now;
         table.now = nanoClock.getAsLong();
-        boolean stalled =
-                table.now - before - meant > table.config.timing().election().toNanos() / 2;
+        boolean stalled = table.now - before - expectedNanos
+                > table.config.timing().election().toNanos() / 2;
         if (stalled) {
-            table.forgive();
+            table.excludeProcessPause();
         }
         return stalled;
     }
@@ -209,27 +209,27 @@ public final class NioTransport implements Transport {
     }
 
     /** Delivers the queued connection events to the receiver, and returns whether there were any. */
-    private boolean tell() {
-        boolean told = false;
-        for (Consumer<Receiver> fact = news.poll(); fact != null; fact = news.poll()) {
-            told = true;
+    private boolean deliverEvents() {
+        boolean delivered = false;
+        for (Consumer<Receiver> event = pendingEvents.poll(); event != null; event = pendingEvents.poll()) {
+            delivered = true;
             if (receiver != null) {
-                fact.accept(receiver);
+                event.accept(receiver);
             }
         }
-        return told;
+        return delivered;
     }
 
     @Override
     public boolean send(Message message) {
         owner.check();
         int bytes = FrameCodec.sizeOf(message);
-        Link link = room(message.to(), Lane.CONTROL, bytes);
+        Link link = writableLink(message.to(), Lane.CONTROL, bytes);
         if (link == null) {
             return false;
         }
         FrameCodec.encode(message, link.reserve(bytes));
-        link.touched();
+        link.scheduleFlush();
         stats.add(TransportStats.Counter.MESSAGES_OUT, 1);
         return true;
     }
@@ -238,18 +238,18 @@ public final class NioTransport implements Transport {
     public boolean send(long peer, Call call) {
         owner.check();
         int bytes = FrameCodec.sizeOf(call);
-        Link link = room(peer, Lane.BULK, bytes);
+        Link link = writableLink(peer, Lane.BULK, bytes);
         if (link == null) {
             return false;
         }
         FrameCodec.encode(call, link.reserve(bytes));
-        link.touched();
+        link.scheduleFlush();
         stats.add(TransportStats.Counter.CALLS_OUT, 1);
         return true;
     }
 
     /** Returns the link that can queue a frame of this size, or counts a drop and returns null. */
-    private @Nullable Link room(long key, Lane lane, int bytes) {
+    private @Nullable Link writableLink(long key, Lane lane, int bytes) {
         Link link = up(key, lane);
         if (link == null) {
             stats.add(TransportStats.Counter.DROPPED_UNCONNECTED, 1);
@@ -282,7 +282,9 @@ public final class NioTransport implements Transport {
     @Override
     public long silenceNanos(long peer) {
         Link link = up(peer, Lane.CONTROL);
-        return link == null ? Long.MAX_VALUE : Math.max(0, nanoClock.getAsLong() - link.heardAt());
+        return link == null
+                ? Long.MAX_VALUE
+                : Math.max(0, nanoClock.getAsLong() - link.keepAlive().receivedAt());
     }
 
     @Override
@@ -330,7 +332,7 @@ public final class NioTransport implements Transport {
                     DisconnectReason.STOPPING, "node '" + table.config.node().nodeId() + "' is stopping");
             link.end(DisconnectReason.STOPPING, "this node is stopping");
         }
-        news.clear();
+        pendingEvents.clear();
         try {
             acceptor.close();
             selector.close();
@@ -340,7 +342,7 @@ public final class NioTransport implements Transport {
     }
 
     /** Routes the events of a link to the component that handles them. */
-    private final class Decisions implements LinkEvents {
+    private final class EventRouter implements LinkEvents {
         @Override
         public void onOpen(Link link) {
             if (tickets == null) {
@@ -371,20 +373,20 @@ public final class NioTransport implements Transport {
         @Override
         public void onFrame(Link link, ByteBuffer frame) {
             Peer peer = link.peer();
-            Receiver hears = receiver;
-            if (peer == null || hears == null) {
+            Receiver target = receiver;
+            if (peer == null || target == null) {
                 throw new IllegalStateException("received a frame outside a poll or from no peer");
             }
             if (link.lane() == Lane.CONTROL) {
                 Message message = FrameCodec.decodeMessage(frame, peer.key(), ownKey, table.limits);
                 stats.add(TransportStats.Counter.MESSAGES_IN, 1);
-                tell();
-                hears.onMessage(message);
+                deliverEvents();
+                target.onMessage(message);
             } else {
                 Call call = FrameCodec.decodeCall(frame, table.limits);
                 stats.add(TransportStats.Counter.CALLS_IN, 1);
-                tell();
-                hears.onCall(peer.key(), call);
+                deliverEvents();
+                target.onCall(peer.key(), call);
             }
         }
 
@@ -396,26 +398,26 @@ public final class NioTransport implements Transport {
             Dial dial = link.dial();
             // A goodbye can halt this node, so it is trusted only after the peer's tickets were accepted.
             boolean trusted = tickets == null || tickets.end(link);
-            if (trusted && text.startsWith(LinkLog.SAYS) && (peer != null || dial != null)) {
+            if (trusted && text.startsWith(LinkLog.PEER_REASON_PREFIX) && (peer != null || dial != null)) {
                 long key = peer != null
                         ? peer.key()
                         : dial == null ? 0 : dial.address().key();
-                table.config.policy().dismissed(reason, text.substring(LinkLog.SAYS.length()), key);
+                table.config.policy().dismissed(reason, text.substring(LinkLog.PEER_REASON_PREFIX.length()), key);
             }
             if (peer != null && lane != null && peer.link(lane) == link) {
                 peer.link(lane, null);
                 long key = peer.key();
-                news.add(
+                pendingEvents.add(
                         lane == Lane.CONTROL
-                                ? hears -> hears.onDisconnected(key, reason)
-                                : hears -> hears.onCallsDisconnected(key, reason));
+                                ? target -> target.onDisconnected(key, reason)
+                                : target -> target.onCallsDisconnected(key, reason));
             }
             if (dial != null && dial.link == link && link.channel().mayFallBack()) {
                 dialler.fallBack(dial);
                 return;
             }
             if (dial != null && dial.link == link) {
-                if (reason.lasting()) {
+                if (reason.isPersistent()) {
                     table.config.policy().refused(dial.address(), reason, text);
                 }
                 dialler.failed(dial, reason);

@@ -14,24 +14,24 @@ final class Outbox {
      * The initial buffer size, enough for a handshake and a goodbye. This buffer is on the heap, so that
      * unauthenticated clients cannot use up direct memory.
      */
-    private static final int FIRST = 6 << 10;
+    private static final int INITIAL_BYTES = 6 << 10;
     /** The minimum size of the direct buffer that replaces the initial one. */
-    private static final int USUAL = 64 << 10;
+    private static final int STANDARD_BYTES = 64 << 10;
     /**
      * The largest buffer that is kept indefinitely. A larger one is released once it has not been needed for a while.
      */
-    private static final int KEEP = 2 << 20;
+    private static final int RETAINED_BYTES_MAX = 2 << 20;
     /**
      * The number of consecutive small flushes before a large buffer is released. The delay avoids frequent allocation
      * of direct memory, which only a garbage collection frees.
      */
-    private static final int PATIENCE = 64;
+    private static final int SHRINK_AFTER_FLUSHES = 64;
 
-    private ByteBuffer buffer = ByteBuffer.allocate(FIRST);
+    private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
     /** The index of the first buffered byte that has not been written to the socket. */
     private int sent;
 
-    private int spare;
+    private int smallFlushes;
 
     int pending() {
         return buffer.position() - sent;
@@ -55,7 +55,7 @@ final class Outbox {
                 buffer.compact();
             } else {
                 int doubled = (int) Math.min(Integer.MAX_VALUE - 8, buffer.capacity() * 2L);
-                ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(USUAL, Math.max(needed, doubled)));
+                ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(STANDARD_BYTES, Math.max(needed, doubled)));
                 larger.put(buffer.flip().position(sent));
                 buffer = larger;
             }
@@ -82,9 +82,9 @@ final class Outbox {
         if (sent == end) {
             sent = 0;
             buffer.clear();
-            spare = end > KEEP ? 0 : spare + 1;
-            if (buffer.capacity() > KEEP && spare >= PATIENCE) {
-                buffer = ByteBuffer.allocateDirect(USUAL);
+            smallFlushes = end > RETAINED_BYTES_MAX ? 0 : smallFlushes + 1;
+            if (buffer.capacity() > RETAINED_BYTES_MAX && smallFlushes >= SHRINK_AFTER_FLUSHES) {
+                buffer = ByteBuffer.allocateDirect(STANDARD_BYTES);
             }
         }
         return written;

@@ -67,13 +67,13 @@ final class Peer {
      * Returns whether a connecting process is the one that the currently connected process replaced. Both are then
      * alive with the same node id, and would displace each other's connections forever.
      */
-    boolean isTwice(long theirs) {
+    boolean isDuplicateProcess(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
         return present && theirs == formerIncarnation && theirs != incarnation;
     }
 
     /** Returns whether the peer is connected as a process other than the given incarnation. */
-    boolean isOther(long theirs) {
+    boolean isConnectedAsOther(long theirs) {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;
     }
 
@@ -81,7 +81,7 @@ final class Peer {
      * Records the incarnation from a peer's handshake, and returns whether the peer has restarted since its last
      * handshake.
      */
-    boolean isAnotherLife(long theirs) {
+    boolean recordIncarnation(long theirs) {
         boolean another = met && theirs != incarnation;
         if (another) {
             formerIncarnation = incarnation;

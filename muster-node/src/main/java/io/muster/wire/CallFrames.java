@@ -89,69 +89,46 @@ final class CallFrames {
     }
 
     /** Reads the fields of a frame whose header has been checked; consumes all of it. */
-    static Call decode(FrameKind kind, ByteBuffer frame, FrameLimits limits) {
+    static Call decode(FrameKind kind, ByteBuffer frame) {
         int group = FrameCodec.groupOf(frame);
         FrameCodec.skipToFields(frame);
         long token = FixedPack.u64(frame);
         Call call =
                 switch (kind) {
-                    case PROPOSE -> propose(frame, group, token, limits);
-                    case REPLY -> reply(frame, group, token, limits);
+                    case PROPOSE -> propose(frame, group, token);
+                    case REPLY -> reply(frame, group, token);
                     case SNAPSHOT_ASK -> ask(frame, group, token);
                     case SNAPSHOT_PIECE -> piece(frame, group, token);
-                    case SNAPSHOT_HELD -> held(frame, group, token, limits);
+                    case SNAPSHOT_HELD -> held(frame, group, token);
                     case REQUEST -> request(frame, token);
                     case RESPONSE -> response(frame, token);
                     case CLOCK -> new DirectCall.Clock(token, FixedPack.flag(frame), FixedPack.number(frame));
-                    case HELLO,
-                            HELLO_OK,
-                            GOODBYE,
-                            PING,
-                            PONG,
-                            TICKETS,
-                            APPEND,
-                            APPEND_REPLY,
-                            HEARTBEAT,
-                            HEARTBEAT_REPLY,
-                            BINDING_HEARTBEAT,
-                            RESTING_HEARTBEAT,
-                            RESTING_REPLY,
-                            PRE_VOTE,
-                            VOTE,
-                            PRE_VOTE_REPLY,
-                            VOTE_REPLY,
-                            READ_INDEX,
-                            READ_INDEX_REPLY,
-                            LEASE_INDEX,
-                            ASKED_VOTE,
-                            TIMEOUT_NOW,
-                            SNAPSHOT_OFFER ->
-                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
+                    default -> throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
                 };
         FrameCodec.checkValue(call.group() == group, "direct calls must not have a group");
         frame.position(frame.limit());
         return call;
     }
 
-    private static Call propose(ByteBuffer frame, int group, long token, FrameLimits limits) {
+    private static Call propose(ByteBuffer frame, int group, long token) {
         int timeoutMillis = FixedPack.u32(frame);
         int entryKind = FixedPack.u8(frame);
-        Payload payload = FrameCodec.body(frame, limits.entryBytes());
+        Payload payload = FrameCodec.body(frame);
         FrameCodec.checkValue(timeoutMillis >= 0, "negative timeout");
         return new Call.Propose(group, token, timeoutMillis, entryKind, payload);
     }
 
-    private static Call reply(ByteBuffer frame, int group, long token, FrameLimits limits) {
+    private static Call reply(ByteBuffer frame, int group, long token) {
         int outcome = FixedPack.u8(frame);
         long index = FixedPack.number(frame);
         FrameCodec.checkValue(outcome <= Call.Reply.UNKNOWN, "unknown outcome");
-        return new Call.Reply(group, token, outcome, index, FrameCodec.body(frame, limits.frameBytes()));
+        return new Call.Reply(group, token, outcome, index, FrameCodec.body(frame));
     }
 
     private static Call request(ByteBuffer frame, long token) {
         int timeoutMillis = FixedPack.u32(frame);
         int topicBytes = FixedPack.u8(frame);
-        Payload payload = FrameCodec.body(frame, DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX);
+        Payload payload = FrameCodec.body(frame);
         FrameCodec.checkValue(
                 DirectCall.Request.isValid(timeoutMillis, topicBytes, payload.size()),
                 "invalid timeout, topic or body");
@@ -161,7 +138,7 @@ final class CallFrames {
     private static Call response(ByteBuffer frame, long token) {
         int status = FixedPack.u8(frame);
         FrameCodec.checkValue(status <= DirectCall.Response.FAILED, "unknown status");
-        return new DirectCall.Response(token, status, FrameCodec.body(frame, DirectCall.BODY_BYTES_MAX));
+        return new DirectCall.Response(token, status, FrameCodec.body(frame));
     }
 
     private static Call ask(ByteBuffer frame, int group, long token) {
@@ -175,10 +152,10 @@ final class CallFrames {
         return new Call.SnapshotAsk(group, token, last, offset, bytes);
     }
 
-    private static Call held(ByteBuffer frame, int group, long token, FrameLimits limits) {
+    private static Call held(ByteBuffer frame, int group, long token) {
         EntryId last = new EntryId(FixedPack.number(frame), FixedPack.number(frame));
         FrameCodec.checkValue(last.index() > 0, "a snapshot of an empty log");
-        Payload members = FrameCodec.body(frame, limits.frameBytes());
+        Payload members = FrameCodec.body(frame);
         MessageFrames.checkMembers(members, last);
         return new Call.SnapshotHeld(group, token, new SnapshotMark(last, members));
     }
@@ -188,7 +165,7 @@ final class CallFrames {
         long total = FixedPack.number(frame);
         int checksum = FixedPack.u32(frame);
         long offset = FixedPack.number(frame);
-        Payload payload = FrameCodec.body(frame, Call.SnapshotPiece.BYTES_MAX);
+        Payload payload = FrameCodec.body(frame);
         FrameCodec.checkValue(
                 Call.SnapshotPiece.isWithin(total, offset, payload.size()),
                 "a chunk of " + payload.size() + " bytes at " + offset + " of " + total);

@@ -106,7 +106,7 @@ public final class FrameCodec {
      */
     public static Call decodeCall(ByteBuffer frame, FrameLimits limits) {
         FrameKind kind = checkWhole(frame, limits, FrameKind.Family.CALL);
-        return CallFrames.decode(kind, frame, limits);
+        return CallFrames.decode(kind, frame);
     }
 
     /**
@@ -190,31 +190,7 @@ public final class FrameCodec {
                     case REQUEST -> DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX;
                     case RESPONSE -> DirectCall.BODY_BYTES_MAX;
                     case SNAPSHOT_PIECE -> Math.min(limits.frameBytes(), Call.SnapshotPiece.BYTES_MAX);
-                    case HELLO,
-                            HELLO_OK,
-                            PING,
-                            PONG,
-                            APPEND,
-                            APPEND_REPLY,
-                            HEARTBEAT,
-                            HEARTBEAT_REPLY,
-                            BINDING_HEARTBEAT,
-                            RESTING_HEARTBEAT,
-                            RESTING_REPLY,
-                            PRE_VOTE,
-                            VOTE,
-                            PRE_VOTE_REPLY,
-                            VOTE_REPLY,
-                            READ_INDEX,
-                            READ_INDEX_REPLY,
-                            LEASE_INDEX,
-                            ASKED_VOTE,
-                            TIMEOUT_NOW,
-                            SNAPSHOT_OFFER,
-                            SNAPSHOT_HELD,
-                            CLOCK,
-                            REPLY,
-                            SNAPSHOT_ASK -> limits.frameBytes();
+                    default -> limits.frameBytes();
                 };
         if (bytes > max) {
             throw new FrameException(
@@ -276,16 +252,15 @@ public final class FrameCodec {
         frame.position(frame.position() + FIELDS_AT);
     }
 
-    /** Reads a frame's body and verifies its checksum. The buffer must be positioned at the body checksum field. */
-    static Payload body(ByteBuffer frame, int bytesMax) {
+    /**
+     * Reads a frame's body and verifies its checksum. The buffer must be positioned at the body checksum field, and
+     * {@link #checkHeader} must have checked the size of the body.
+     */
+    static Payload body(ByteBuffer frame) {
         int bodySum = FixedPack.u32(frame);
         FixedPack.u32(frame);
         frame.get();
         int bytes = frame.getInt();
-        if (bytes > bytesMax) {
-            throw new FrameException(
-                    FrameException.Reason.TOO_LARGE, "body of " + bytes + " bytes, at most " + bytesMax);
-        }
         if (RecordFormat.crc(frame, frame.position(), bytes) != bodySum) {
             throw new FrameException(FrameException.Reason.CHECKSUM, "body with a wrong checksum");
         }

@@ -90,7 +90,7 @@ public final class LinkFrames {
         FrameCodec.checkValue(kind == FrameKind.GOODBYE, kind + " is not a goodbye");
         FrameCodec.skipToFields(frame);
         int code = FixedPack.u32(frame);
-        byte[] text = FrameCodec.body(frame, GOODBYE_TEXT_MAX).toArray();
+        byte[] text = FrameCodec.body(frame).toArray();
         return new Goodbye(code, printable(new String(text, StandardCharsets.UTF_8)));
     }
 

@@ -143,8 +143,7 @@ final class MessageFrames {
                                 FixedPack.number(frame),
                                 FixedPack.number(frame),
                                 kind == FrameKind.RESTING_REPLY);
-                    case SNAPSHOT_OFFER ->
-                        new Message.SnapshotOffer(group, from, to, term, id, mark(frame, term, limits));
+                    case SNAPSHOT_OFFER -> new Message.SnapshotOffer(group, from, to, term, id, mark(frame, term));
                     case TIMEOUT_NOW ->
                         new Message.TimeoutNow(group, from, to, term, id(id, FixedPack.number(frame), term));
                     case READ_INDEX, LEASE_INDEX ->
@@ -152,20 +151,7 @@ final class MessageFrames {
                     case READ_INDEX_REPLY ->
                         new Message.ReadIndexReply(
                                 group, from, to, term, id, FixedPack.flag(frame), FixedPack.number(frame));
-                    case HELLO,
-                            HELLO_OK,
-                            GOODBYE,
-                            PING,
-                            PONG,
-                            TICKETS,
-                            PROPOSE,
-                            REPLY,
-                            SNAPSHOT_ASK,
-                            SNAPSHOT_PIECE,
-                            SNAPSHOT_HELD,
-                            REQUEST,
-                            RESPONSE,
-                            CLOCK ->
+                    default ->
                         throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a message");
                 };
         frame.position(frame.limit());
@@ -205,10 +191,10 @@ final class MessageFrames {
         return id(FixedPack.number(frame), FixedPack.number(frame), term);
     }
 
-    private static SnapshotMark mark(ByteBuffer frame, long term, FrameLimits limits) {
+    private static SnapshotMark mark(ByteBuffer frame, long term) {
         EntryId last = id(frame, term);
         FrameCodec.checkValue(last.index() > 0, "a snapshot of an empty log");
-        Payload members = FrameCodec.body(frame, limits.frameBytes());
+        Payload members = FrameCodec.body(frame);
         checkMembers(members, last);
         return new SnapshotMark(last, members);
     }

@@ -61,7 +61,7 @@ public record Tickets(String nodeId, Map<String, Payload> byName) {
         FrameKind kind = FrameCodec.checkWhole(frame, FrameLimits.DEFAULT, FrameKind.Family.HANDSHAKE);
         FrameCodec.checkValue(kind == FrameKind.TICKETS, kind + " where tickets are expected");
         FrameCodec.skipToFields(frame);
-        ByteBuffer body = FrameCodec.body(frame, BODY_BYTES_MAX).asBuffer();
+        ByteBuffer body = FrameCodec.body(frame).asBuffer();
         try {
             String nodeId = new String(field(body), UTF_8);
             Map<String, Payload> byName = new TreeMap<>();

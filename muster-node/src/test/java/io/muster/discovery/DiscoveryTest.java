@@ -94,11 +94,10 @@ class DiscoveryTest {
     @Test
     void lookupsRunAtMostOncePerPollInterval() throws InterruptedException {
         records = List.of("10.0.0.1");
-        assertEquals(0, peers.untilNextNanos(now));
         next();
-        assertEquals(PAUSE.toNanos(), peers.untilNextNanos(now));
         now += PAUSE.toNanos() - 1;
         assertNull(peers.poll(now));
+        assertEquals(1, peers.gauges().get("muster_discovery_lookups_total").getAsLong());
         assertEquals(1, asked.get());
     }
 

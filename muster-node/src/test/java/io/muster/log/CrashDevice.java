@@ -304,7 +304,7 @@ public final class CrashDevice implements LogDevice {
             this.content = content;
         }
 
-        private void demandOpen() {
+        private void checkOpen() {
             if (!open) {
                 throw refusal("closed: " + name);
             }
@@ -312,7 +312,7 @@ public final class CrashDevice implements LogDevice {
 
         @Override
         public void write(long position, ByteBuffer... buffers) {
-            demandOpen();
+            checkOpen();
             step(Op.WRITE, name);
             int at = (int) position;
             for (ByteBuffer buffer : buffers) {
@@ -324,7 +324,7 @@ public final class CrashDevice implements LogDevice {
 
         @Override
         public int read(long position, ByteBuffer target) {
-            demandOpen();
+            checkOpen();
             int length = (int) Math.max(0, Math.min(target.remaining(), content.bytes.length - position));
             target.put(content.bytes, length == 0 ? 0 : (int) position, length);
             return length;
@@ -337,7 +337,7 @@ public final class CrashDevice implements LogDevice {
 
         @Override
         public void force() {
-            demandOpen();
+            checkOpen();
             try {
                 step(Op.FORCE, name);
             } catch (UncheckedIOException e) {

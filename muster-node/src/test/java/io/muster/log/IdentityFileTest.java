@@ -71,10 +71,10 @@ final class IdentityFileTest {
         assertEquals(Logs.OWNER.clusterId(), file.identity().clusterId(), "not yet");
         file.succeed(successor.completed());
         for (int slot = 0; slot < 2; slot++) {
-            byte[] spoiled = device.bytes(IdentityFile.NAME).clone();
-            spoiled[slot * 4096 + 70] ^= (byte) 0x08;
+            byte[] corrupted = device.bytes(IdentityFile.NAME).clone();
+            corrupted[slot * 4096 + 70] ^= (byte) 0x08;
             CrashDevice disk = device.copy();
-            disk.replace(IdentityFile.NAME, spoiled);
+            disk.replace(IdentityFile.NAME, corrupted);
             LogIdentity found = open(disk, Logs.OWNER, 2).identity();
             assertEquals(next, found.clusterId());
             assertEquals(file.identity().successor(), found.successor());
@@ -140,10 +140,10 @@ final class IdentityFileTest {
         LogIdentity newest = open(device, Logs.OWNER, 2).identity();
         byte[] whole = device.bytes(IdentityFile.NAME);
         for (int at = 0; at < whole.length; at++) {
-            byte[] spoiled = whole.clone();
-            spoiled[at] ^= (byte) 0x08;
+            byte[] corrupted = whole.clone();
+            corrupted[at] ^= (byte) 0x08;
             CrashDevice disk = device.copy();
-            disk.replace(IdentityFile.NAME, spoiled);
+            disk.replace(IdentityFile.NAME, corrupted);
             LogIdentity found = open(disk, Logs.OWNER, 3).identity();
             assertEquals(newest.incarnation(), found.incarnation(), "byte " + at);
             assertEquals(newest.logId(), found.logId(), "byte " + at);
@@ -158,10 +158,10 @@ final class IdentityFileTest {
         log.force();
         byte[] whole = device.bytes(IdentityFile.NAME);
         for (int slot = 0; slot < 2; slot++) {
-            byte[] spoiled = whole.clone();
-            Arrays.fill(spoiled, slot * 4096, slot * 4096 + 512, (byte) 0);
+            byte[] corrupted = whole.clone();
+            Arrays.fill(corrupted, slot * 4096, slot * 4096 + 512, (byte) 0);
             CrashDevice disk = device.copy();
-            disk.replace(IdentityFile.NAME, spoiled);
+            disk.replace(IdentityFile.NAME, corrupted);
             SegmentedLog again = Logs.open(disk);
             assertEquals(5, again.restored(1).hardState().term());
         }
@@ -171,10 +171,10 @@ final class IdentityFileTest {
     void aLogWithoutIdentityDoesNotStart() {
         Logs.open(device).close();
         for (int length : new int[] {0, 1, 4096, 4150}) {
-            byte[] spoiled = Arrays.copyOf(device.bytes(IdentityFile.NAME), length);
-            Arrays.fill(spoiled, 0, Math.min(length, 200), (byte) 0);
+            byte[] corrupted = Arrays.copyOf(device.bytes(IdentityFile.NAME), length);
+            Arrays.fill(corrupted, 0, Math.min(length, 200), (byte) 0);
             CrashDevice disk = device.copy();
-            disk.replace(IdentityFile.NAME, spoiled);
+            disk.replace(IdentityFile.NAME, corrupted);
             assertThrows(LogFailedException.class, () -> open(disk, Logs.OWNER, 2), "length " + length);
         }
         device.lose(IdentityFile.NAME);

@@ -44,7 +44,7 @@ class LogCheckTest {
     }
 
     /** Corrupts one bit, a block, the end of a file or a whole file. */
-    private static String spoil(ImageDevice device, SplittableRandom random) {
+    private static String corrupt(ImageDevice device, SplittableRandom random) {
         List<String> names = List.copyOf(device.files.keySet());
         String name = names.get(random.nextInt(names.size()));
         byte[] bytes = bytes(device, name);
@@ -74,7 +74,7 @@ class LogCheckTest {
             assertEquals(List.of(), check(whole.device()));
             for (int i = 0; i < 150; i++) {
                 ImageDevice device = whole.device().copy();
-                String what = spoil(device, random);
+                String what = corrupt(device, random);
                 List<Finding> findings = check(device);
                 boolean fails = findings.stream().anyMatch(finding -> finding.meaning() != Meaning.HARMLESS);
                 assertEquals(starts(device), !fails, () -> what + ": " + findings);
@@ -89,9 +89,9 @@ class LogCheckTest {
     void allDamagedBatchesAreReported() {
         LogImage image = LogImage.of(60, 700, true);
         List<LogImage.Placed> batches = image.batches();
-        List<LogImage.Placed> spoiled =
+        List<LogImage.Placed> corrupted =
                 List.of(batches.get(3), batches.get(batches.size() / 2), batches.get(batches.size() - 4));
-        for (LogImage.Placed placed : spoiled) {
+        for (LogImage.Placed placed : corrupted) {
             bytes(image.device(), placed.file())[placed.offset() + Batch.HEADER + 5] ^= 1;
         }
         List<String> places = check(image.device()).stream()
@@ -100,7 +100,7 @@ class LogCheckTest {
                 .sorted()
                 .toList();
         assertEquals(
-                spoiled.stream()
+                corrupted.stream()
                         .map(placed -> placed.file() + ":" + placed.offset())
                         .sorted()
                         .toList(),

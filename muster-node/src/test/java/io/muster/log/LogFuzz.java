@@ -48,23 +48,23 @@ public final class LogFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         Bytes bytes = new Bytes(input);
         LogImage image = IMAGES.get(bytes.u8() % IMAGES.size());
-        LogSpoiler spoiler = new LogSpoiler(image.device().copy());
+        LogCorrupter corrupter = new LogCorrupter(image.device().copy());
         while (bytes.hasMore()) {
-            spoiler.edit(bytes);
+            corrupter.edit(bytes);
         }
-        ImageDevice spoiled = spoiler.device();
-        Allocation.bounded(spoiled.bytes(), () -> recover(image, spoiled, spoiler.forged()));
+        ImageDevice corrupted = corrupter.device();
+        Allocation.bounded(corrupted.bytes(), () -> recover(image, corrupted, corrupter.forged()));
     }
 
-    private static void recover(LogImage image, ImageDevice spoiled, boolean forged) {
-        ImageDevice disk = spoiled.copy();
+    private static void recover(LogImage image, ImageDevice corrupted, boolean forged) {
+        ImageDevice disk = corrupted.copy();
         SegmentedLog log = openOrNull(disk, forged);
         if (log == null) {
             return;
         }
         Map<Integer, Held> held = held(log);
         if (!forged) {
-            demandPrefix(image, spoiled, log);
+            demandPrefix(image, corrupted, log);
         }
         if (held.size() < Logs.SMALL.groupsMax()) {
             HardState vote = held.containsKey(3) ? held.get(3).hardState() : new HardState(1, 3, 0);
@@ -136,24 +136,24 @@ public final class LogFuzz {
         return held;
     }
 
-    private static void demandPrefix(LogImage image, ImageDevice spoiled, SegmentedLog log) {
+    private static void demandPrefix(LogImage image, ImageDevice corrupted, SegmentedLog log) {
         int units = image.states().size() - 1;
         while (!image.states().get(units).heldBy(log)) {
             if (--units < 0) {
                 fail("the log holds what was never written");
             }
         }
-        long proven = proven(image, spoiled);
+        long proven = proven(image, corrupted);
         boolean all = units == image.states().size() - 1 || image.ends().get(units + 1) > proven;
         assertTrue(all, "lost: " + units + " units, but batch " + proven + " was durable");
     }
 
     /** Returns the number of the last batch that an undamaged header or identity file proves durable. */
-    private static long proven(LogImage image, ImageDevice spoiled) {
-        long proven = cleanBatch(image.device(), spoiled);
+    private static long proven(LogImage image, ImageDevice corrupted) {
+        long proven = cleanBatch(image.device(), corrupted);
         for (LogImage.Placed placed : image.batches()) {
             byte[] before = image.device().files.get(placed.file());
-            byte[] now = spoiled.files.get(placed.file());
+            byte[] now = corrupted.files.get(placed.file());
             int from = placed.offset();
             int to = from + Batch.HEADER;
             boolean intact = now != null && now.length >= to && Arrays.equals(before, from, to, now, from, to);
@@ -176,7 +176,7 @@ public final class LogFuzz {
         Map<String, byte[]> seeds = new LinkedHashMap<>();
         for (int image = 0; image < IMAGES.size(); image++) {
             seeds.put("image-" + image, new byte[] {(byte) image});
-            for (LogSpoiler.Edit edit : LogSpoiler.Edit.values()) {
+            for (LogCorrupter.Edit edit : LogCorrupter.Edit.values()) {
                 for (int file = 0; file < 2; file++) {
                     seeds.put(edit + "-" + image + "-" + file, seed(image, edit, file));
                 }
@@ -191,19 +191,19 @@ public final class LogFuzz {
     /** Returns an input that changes a footer and recomputes its checksum. */
     private static byte[] forgedFooter(int at) {
         byte block = (byte) (SegmentHeader.limit(LogOptions.SEGMENT_BYTES_MIN) / 512);
-        byte write = (byte) LogSpoiler.Edit.WRITE.code();
-        byte reseal = (byte) LogSpoiler.Edit.RESEAL.code();
+        byte write = (byte) LogCorrupter.Edit.WRITE.code();
+        byte reseal = (byte) LogCorrupter.Edit.RESEAL.code();
         return new byte[] {
             (byte) (IMAGES.size() - 1), write, 0, block, (byte) (at / 2), 4, 0, 0, 0, 7, reseal, 0, block, 0
         };
     }
 
-    private static byte[] seed(int image, LogSpoiler.Edit edit, int file) {
+    private static byte[] seed(int image, LogCorrupter.Edit edit, int file) {
         List<Integer> bytes = new ArrayList<>(List.of(image));
         // Edit the third batch, which is the first after the link and the checkpoint.
         bytes.addAll(List.of(edit.code(), file + 1, 10, 70, 5, 1, 2, 3, 4, 5));
-        if (edit == LogSpoiler.Edit.WRITE) {
-            bytes.addAll(List.of(LogSpoiler.Edit.RESEAL.code(), file + 1, 10, 0));
+        if (edit == LogCorrupter.Edit.WRITE) {
+            bytes.addAll(List.of(LogCorrupter.Edit.RESEAL.code(), file + 1, 10, 0));
         }
         byte[] seed = new byte[bytes.size()];
         for (int i = 0; i < seed.length; i++) {

@@ -80,10 +80,10 @@ final class RecoveryTest {
         int markAt = FIRST_BATCH + 512;
         for (int at = FIRST_BATCH; at < markAt + Batch.HEADER; at++) {
             boolean padding = at >= FIRST_BATCH + Batch.HEADER + 3 * 132 && at < markAt;
-            byte[] spoiled = whole.clone();
-            spoiled[at] ^= (byte) 0x40;
+            byte[] corrupted = whole.clone();
+            corrupted[at] ^= (byte) 0x40;
             CrashDevice disk = device.copy();
-            disk.replace(SEGMENT, spoiled);
+            disk.replace(SEGMENT, corrupted);
             if (padding) {
                 Logs.open(disk);
             } else {

@@ -269,11 +269,11 @@ final class SegmentsTest {
         RandomGenerator random = new SplittableRandom(3);
         byte[] whole = device.bytes(name);
         for (int i = 0; i < 200; i++) {
-            byte[] spoiled = whole.clone();
+            byte[] corrupted = whole.clone();
             int at = SegmentHeader.BYTES + 1024 + random.nextInt(20_000);
-            spoiled[at] ^= (byte) (1 << random.nextInt(8));
+            corrupted[at] ^= (byte) (1 << random.nextInt(8));
             CrashDevice disk = device.copy();
-            disk.replace(name, spoiled);
+            disk.replace(name, corrupted);
             if (padding(whole, at)) {
                 Logs.open(disk);
             } else {
@@ -313,9 +313,9 @@ final class SegmentsTest {
         SegmentedLog log = logOfManySegments();
         log.mark();
         String name = "log/" + device.list("log").getLast();
-        byte[] spoiled = device.bytes(name).clone();
-        spoiled[SegmentHeader.BYTES + 70] ^= 1;
-        device.replace(name, spoiled);
+        byte[] corrupted = device.bytes(name).clone();
+        corrupted[SegmentHeader.BYTES + 70] ^= 1;
+        device.replace(name, corrupted);
         assertThrows(LogDamagedException.class, () -> Logs.open(device));
     }
 

@@ -53,9 +53,9 @@ final class TornTailTest {
         return batch + Batch.HEADER + java.nio.ByteBuffer.wrap(bytes).getInt(batch + 44);
     }
 
-    private void opensWith(int units, byte[] spoiled, String how) {
+    private void opensWith(int units, byte[] corrupted, String how) {
         CrashDevice disk = device.copy();
-        disk.replace(SEGMENT, spoiled);
+        disk.replace(SEGMENT, corrupted);
         try (SegmentedLog log = Logs.open(disk)) {
             assertTrue(models.get(units).heldBy(log), how);
             // The recovered log must accept writes.
@@ -71,14 +71,14 @@ final class TornTailTest {
         }
     }
 
-    private void isDamaged(byte[] spoiled, int batch, String how) {
+    private void isDamaged(byte[] corrupted, int batch, String how) {
         CrashDevice disk = device.copy();
-        disk.replace(SEGMENT, spoiled);
+        disk.replace(SEGMENT, corrupted);
         LogDamagedException damage = assertThrows(LogDamagedException.class, () -> Logs.open(disk), how);
         assertEquals(SEGMENT, damage.file(), how);
         assertEquals(batch + 2, damage.expectedBatch(), how);
         assertTrue(damage.offset() >= start(batch) && damage.offset() < ends.get(batch), how);
-        assertTrue(Arrays.equals(spoiled, disk.bytes(SEGMENT)), "nothing may be changed: " + how);
+        assertTrue(Arrays.equals(corrupted, disk.bytes(SEGMENT)), "nothing may be changed: " + how);
     }
 
     @Test
@@ -104,14 +104,14 @@ final class TornTailTest {
     void aZeroedTailKeepsTheBatchesBeforeIt() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
-            byte[] spoiled = whole.clone();
-            Arrays.fill(spoiled, cut, spoiled.length, (byte) 0);
+            byte[] corrupted = whole.clone();
+            Arrays.fill(corrupted, cut, corrupted.length, (byte) 0);
             // The original bytes may have been zeros too.
             int kept = unitsBefore(whole, cut);
-            while (kept < 4 && Arrays.equals(whole, 0, ends.get(kept + 1), spoiled, 0, ends.get(kept + 1))) {
+            while (kept < 4 && Arrays.equals(whole, 0, ends.get(kept + 1), corrupted, 0, ends.get(kept + 1))) {
                 kept++;
             }
-            opensWith(kept, spoiled, "zeros from " + cut);
+            opensWith(kept, corrupted, "zeros from " + cut);
         }
     }
 
@@ -130,12 +130,12 @@ final class TornTailTest {
         int from = start(4);
         int end = payloadEnd(whole, from);
         for (int at = from; at < end; at++) {
-            byte[] spoiled = whole.clone();
+            byte[] corrupted = whole.clone();
             // every bit of the header and of the last record, one bit of every other byte
             int step = at < from + Batch.HEADER || at >= end - LocalRecord.HARDSTATE_BYTES ? 1 : 8;
             for (int bit = 0; bit < 8; bit += step) {
-                spoiled[at] = (byte) (whole[at] ^ 1 << bit);
-                opensWith(3, spoiled, "bit " + bit + " at " + at);
+                corrupted[at] = (byte) (whole[at] ^ 1 << bit);
+                opensWith(3, corrupted, "bit " + bit + " at " + at);
             }
         }
     }
@@ -144,11 +144,11 @@ final class TornTailTest {
     void aGarbageTailInTheLastBatchIsTruncated() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = start(4); at < payloadEnd(whole, start(4)); at += 7) {
-            byte[] spoiled = whole.clone();
+            byte[] corrupted = whole.clone();
             for (int i = at; i < ends.get(4) + 2000; i++) {
-                spoiled[i] = (byte) (i * 31 + at);
+                corrupted[i] = (byte) (i * 31 + at);
             }
-            opensWith(3, spoiled, "garbage from " + at);
+            opensWith(3, corrupted, "garbage from " + at);
         }
     }
 
@@ -158,44 +158,44 @@ final class TornTailTest {
         byte[] whole = device.bytes(SEGMENT);
         for (int unit = 1; unit <= 3; unit++) {
             for (int at = start(unit); at < payloadEnd(whole, start(unit)); at++) {
-                byte[] spoiled = whole.clone();
-                spoiled[at] ^= (byte) 0x10;
-                isDamaged(spoiled, unit, "byte " + at);
+                byte[] corrupted = whole.clone();
+                corrupted[at] ^= (byte) 0x10;
+                isDamaged(corrupted, unit, "byte " + at);
             }
         }
     }
 
     @Test
     void aMissingBatchBeforeAnIntactOneIsReportedAsDamage() {
-        byte[] spoiled = device.bytes(SEGMENT).clone();
-        Arrays.fill(spoiled, start(2), ends.get(2), (byte) 0);
-        isDamaged(spoiled, 2, "lost");
+        byte[] corrupted = device.bytes(SEGMENT).clone();
+        Arrays.fill(corrupted, start(2), ends.get(2), (byte) 0);
+        isDamaged(corrupted, 2, "lost");
     }
 
     @Test
     void aBatchWrittenAtTheWrongOffsetIsReportedAsDamage() {
-        byte[] spoiled = device.bytes(SEGMENT).clone();
-        System.arraycopy(spoiled, start(3), spoiled, start(2), ends.get(3) - start(3));
-        isDamaged(spoiled, 2, "misdirected");
+        byte[] corrupted = device.bytes(SEGMENT).clone();
+        System.arraycopy(corrupted, start(3), corrupted, start(2), ends.get(3) - start(3));
+        isDamaged(corrupted, 2, "misdirected");
     }
 
     @Test
     void corruptionOfTheFirstHeaderCopyIsTolerated() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = 0; at < 128; at++) {
-            byte[] spoiled = whole.clone();
-            spoiled[at] ^= (byte) 0x20;
-            opensWith(4, spoiled, "header byte " + at);
+            byte[] corrupted = whole.clone();
+            corrupted[at] ^= (byte) 0x20;
+            opensWith(4, corrupted, "header byte " + at);
         }
     }
 
     @Test
     void aLogWithoutAnyIntactHeaderIsDamaged() {
-        byte[] spoiled = device.bytes(SEGMENT).clone();
-        spoiled[30]++;
-        spoiled[2048 + 31]++;
+        byte[] corrupted = device.bytes(SEGMENT).clone();
+        corrupted[30]++;
+        corrupted[2048 + 31]++;
         CrashDevice disk = device.copy();
-        disk.replace(SEGMENT, spoiled);
+        disk.replace(SEGMENT, corrupted);
         assertThrows(LogDamagedException.class, () -> Logs.open(disk));
     }
 
@@ -204,10 +204,10 @@ final class TornTailTest {
         byte[] whole = device.bytes(SEGMENT);
         for (int batch = SegmentHeader.BYTES; batch < start(1); batch += 512) {
             for (int at = batch; at < payloadEnd(whole, batch); at++) {
-                byte[] spoiled = whole.clone();
-                spoiled[at] ^= (byte) 0x01;
+                byte[] corrupted = whole.clone();
+                corrupted[at] ^= (byte) 0x01;
                 CrashDevice disk = device.copy();
-                disk.replace(SEGMENT, spoiled);
+                disk.replace(SEGMENT, corrupted);
                 assertThrows(LogDamagedException.class, () -> Logs.open(disk), "byte " + at);
             }
         }
@@ -223,9 +223,9 @@ final class TornTailTest {
         device.replace(SEGMENT, torn);
         Logs.open(device);
         String copy = "log/" + device.list("log").getLast();
-        byte[] spoiled = device.bytes(copy).clone();
-        System.arraycopy(old, start(4), spoiled, start(4), ends.get(4) - start(4));
-        device.replace(copy, spoiled);
+        byte[] corrupted = device.bytes(copy).clone();
+        System.arraycopy(old, start(4), corrupted, start(4), ends.get(4) - start(4));
+        device.replace(copy, corrupted);
         SegmentedLog log = Logs.open(device);
         assertTrue(models.get(3).heldBy(log));
     }

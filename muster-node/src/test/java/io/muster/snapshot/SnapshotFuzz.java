@@ -43,7 +43,7 @@ public final class SnapshotFuzz {
         int flags = bytes.u8();
         byte[] file = bytes.rest();
         if ((flags & RESEALED) != 0) {
-            SnapshotSpoiler.reseal(file);
+            SnapshotCorrupter.reseal(file);
         }
         Allocation.bounded(file.length, () -> {
             if ((flags & PART) == 0) {
@@ -84,7 +84,7 @@ public final class SnapshotFuzz {
         plain[14] = 0;
         plain[15] = 0;
         if (!Arrays.equals(file, plain)) {
-            SnapshotSpoiler.reseal(plain);
+            SnapshotCorrupter.reseal(plain);
         }
         return plain;
     }

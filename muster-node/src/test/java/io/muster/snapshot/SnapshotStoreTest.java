@@ -194,7 +194,7 @@ class SnapshotStoreTest {
         String name = "snap/" + disk.list("snap").getFirst();
         byte[] bytes = disk.bytes(name).clone();
         bytes[13] = 2;
-        SnapshotSpoiler.reseal(bytes);
+        SnapshotCorrupter.reseal(bytes);
         disk.replace(name, bytes);
         LogFailedException newer = assertThrows(LogFailedException.class, () -> Snapshots.open(disk));
         assertTrue(String.valueOf(newer.getMessage()).contains("format 2,"), newer::toString);

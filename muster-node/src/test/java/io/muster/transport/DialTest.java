@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.transport.Wired.Member;
+import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.ClusterId;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -22,29 +22,30 @@ import org.junit.jupiter.api.Timeout;
 /** Tests outgoing connections: reconnects, name resolution, and addresses without a node id. */
 @Timeout(60)
 class DialTest {
-    private final Wired wired = new Wired();
+    private final LoopbackTransports transports = new LoopbackTransports();
 
     @AfterEach
     void close() {
-        wired.close();
+        transports.close();
     }
 
     private static TransportConfig config(String nodeId, int port, long incarnation) {
-        return TransportConfig.of("127.0.0.1", port, new LocalNode(nodeId, Wired.CLUSTER, "test", incarnation, 0));
+        return TransportConfig.of(
+                "127.0.0.1", port, new LocalNode(nodeId, LoopbackTransports.CLUSTER, "test", incarnation, 0));
     }
 
     @Test
     void reconnectsAfterARestart() {
         // n2 has the smaller key and dials.
-        Member n2 = wired.start("n2");
-        Member n1 = wired.start("n1");
-        wired.connectAll();
+        Member n2 = transports.start("n2");
+        Member n1 = transports.start("n1");
+        transports.connectAll();
         int port = n1.transport.port();
-        wired.stop(n1);
-        wired.until(() -> n2.stats().refusals(DisconnectReason.UNREACHABLE) > 3, "tries while nobody listens");
-        Member reborn = wired.start(config("n1", port, 2), Resolver.SYSTEM);
+        transports.stop(n1);
+        transports.until(() -> n2.stats().refusals(DisconnectReason.UNREACHABLE) > 3, "tries while nobody listens");
+        Member reborn = transports.start(config("n1", port, 2), Resolver.SYSTEM);
         reborn.transport.peers(List.of(n2.address()));
-        wired.until(() -> n2.sees(reborn) && reborn.sees(n2), "connected again");
+        transports.until(() -> n2.sees(reborn) && reborn.sees(n2), "connected again");
         List<String> control =
                 n2.facts.stream().filter(fact -> !fact.startsWith("calls")).toList();
         assertEquals(List.of("connected n1", "disconnected n1 STOPPING", "connected n1"), control);
@@ -52,11 +53,11 @@ class DialTest {
 
     @Test
     void reconnectsBackOffUpToALimit() {
-        Member n2 = wired.start("n2");
+        Member n2 = transports.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", 1)));
         for (int i = 0; i < 600; i++) {
-            wired.pass(Duration.ofMillis(100));
-            wired.turn();
+            transports.pass(Duration.ofMillis(100));
+            transports.turn();
         }
         // A minute, two lanes, refused at once: more often than every 2 s, less often than every 50 ms.
         long tries = n2.stats().refusals(DisconnectReason.UNREACHABLE);
@@ -73,14 +74,14 @@ class DialTest {
             assertEquals("peer.example", host);
             return List.of(InetAddress.getByName(where.get()));
         };
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start(config("n2", 0, 1), resolver);
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start(config("n2", 0, 1), resolver);
         n1.transport.peers(List.of(n2.address()));
         n2.transport.peers(List.of(PeerAddress.of("n1", "peer.example", n1.transport.port())));
         // n1 listens on 127.0.0.1 only.
-        wired.until(() -> n2.stats().refusals(DisconnectReason.UNREACHABLE) > 1, "nobody at the old address");
+        transports.until(() -> n2.stats().refusals(DisconnectReason.UNREACHABLE) > 1, "nobody at the old address");
         where.set("127.0.0.1");
-        wired.until(() -> n2.sees(n1), "found at the new address");
+        transports.until(() -> n2.sees(n1), "found at the new address");
         assertTrue(asked.get() >= 3, asked.get() + " look-ups");
     }
 
@@ -93,11 +94,11 @@ class DialTest {
             }
             return List.of(InetAddress.getLoopbackAddress());
         };
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start(config("n2", 0, 1), resolver);
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start(config("n2", 0, 1), resolver);
         n1.transport.peers(List.of(n2.address()));
         n2.transport.peers(List.of(PeerAddress.of("n1", "peer.example", n1.transport.port())));
-        wired.until(() -> n2.sees(n1), "connected once the name exists");
+        transports.until(() -> n2.sees(n1), "connected once the name exists");
         assertTrue(n2.stats().refusals(DisconnectReason.UNRESOLVED) >= 4);
     }
 
@@ -114,22 +115,22 @@ class DialTest {
             }
             return List.of(InetAddress.getLoopbackAddress());
         };
-        Member n1 = wired.start("n1");
-        Member n3 = wired.start("n3");
-        Member n2 = wired.start(config("n2", 0, 1), resolver);
+        Member n1 = transports.start("n1");
+        Member n3 = transports.start("n3");
+        Member n2 = transports.start(config("n2", 0, 1), resolver);
         n1.transport.peers(List.of(n2.address()));
         n3.transport.peers(List.of(n2.address()));
         n2.transport.peers(List.of(PeerAddress.of("n1", "peer.example", n1.transport.port()), n3.address()));
-        wired.until(() -> n2.sees(n3), "the peer with a literal address connected");
-        wired.until(
+        transports.until(() -> n2.sees(n3), "the peer with a literal address connected");
+        transports.until(
                 () -> {
-                    wired.pass(Duration.ofMillis(200));
+                    transports.pass(Duration.ofMillis(200));
                     return n2.stats().refusals(DisconnectReason.UNRESOLVED) >= 6;
                 },
                 "gives up waiting, and waits again");
         assertEquals(2, asked.get(), "never a second look-up while one runs");
         hung.countDown();
-        wired.until(() -> n2.sees(n1), "connected with the late answer");
+        transports.until(() -> n2.sees(n1), "connected with the late answer");
     }
 
     @Test
@@ -137,44 +138,44 @@ class DialTest {
         Loopback.assume(9);
         Resolver resolver =
                 host -> List.of(InetAddress.getByAddress(new byte[] {127, 0, 0, 9}), InetAddress.getLoopbackAddress());
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start(config("n2", 0, 1), resolver);
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start(config("n2", 0, 1), resolver);
         n1.transport.peers(List.of(n2.address()));
         n2.transport.peers(List.of(PeerAddress.of("n1", "peer.example", n1.transport.port())));
-        wired.until(() -> n2.sees(n1), "the second address used");
+        transports.until(() -> n2.sees(n1), "the second address used");
     }
 
     @Test
     void changedAddressIsUsedFromTheNextConnectOn() {
-        Member n2 = wired.start("n2");
-        Member n1 = wired.start("n1");
-        wired.connectAll();
-        wired.stop(n1);
-        Member moved = wired.start(config("n1", 0, 2), Resolver.SYSTEM);
+        Member n2 = transports.start("n2");
+        Member n1 = transports.start("n1");
+        transports.connectAll();
+        transports.stop(n1);
+        Member moved = transports.start(config("n1", 0, 2), Resolver.SYSTEM);
         moved.transport.peers(List.of(n2.address()));
         n2.transport.peers(List.of(moved.address()));
-        wired.until(() -> n2.sees(moved), "connected at the new port");
+        transports.until(() -> n2.sees(moved), "connected at the new port");
     }
 
     @Test
     void anAddressWithTheWrongNodeIsRetriedUntilTheRightOneAnswers() {
-        Member n2 = wired.start("n2");
-        Member n3 = wired.start("n3");
+        Member n2 = transports.start("n2");
+        Member n3 = transports.start("n3");
         int port = n3.transport.port();
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", port)));
         for (int i = 0; i < 200; i++) {
-            wired.pass(Duration.ofMillis(100));
-            wired.turns(5);
+            transports.pass(Duration.ofMillis(100));
+            transports.turns(5);
         }
         // 20 seconds, two lanes, 1 to 2 seconds between tries.
         long tries = n2.stats().refusals(DisconnectReason.WRONG_NODE);
         assertTrue(tries >= 10 && tries <= 42, tries + " tries");
-        wired.stop(n3);
-        Member n1 = wired.start(config("n1", port, 1), Resolver.SYSTEM);
+        transports.stop(n3);
+        Member n1 = transports.start(config("n1", port, 1), Resolver.SYSTEM);
         n1.transport.peers(List.of(n2.address()));
-        wired.until(
+        transports.until(
                 () -> {
-                    wired.pass(Duration.ofMillis(50));
+                    transports.pass(Duration.ofMillis(50));
                     return n2.sees(n1) && n1.sees(n2);
                 },
                 "connected without any change at n2");
@@ -182,8 +183,8 @@ class DialTest {
 
     @Test
     void peersWithoutAnIdAreIdentifiedByProbing() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(
                 PeerAddress.unnamed("127.0.0.1", n1.transport.port()),
                 PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
@@ -191,47 +192,48 @@ class DialTest {
         n2.transport.peers(bare);
         String first = "identified 127.0.0.1:" + n1.transport.port() + " n1";
         String second = "identified 127.0.0.1:" + n2.transport.port() + " n2";
-        wired.until(
+        transports.until(
                 () -> n1.facts.containsAll(List.of(first, second)) && n2.facts.containsAll(List.of(first, second)),
                 "both know both, themselves included");
-        wired.turns(50);
+        transports.turns(50);
         assertEquals(2, n1.facts.size(), n1.facts.toString());
-        wired.introduce();
-        wired.until(() -> n1.sees(n2) && n2.sees(n1), "connected once they are named");
+        transports.introduce();
+        transports.until(() -> n1.sees(n2) && n2.sees(n1), "connected once they are named");
     }
 
     /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
     void anIdentifiedAddressIsProbedAgainIfItIsStillListed() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
         n1.transport.peers(bare);
-        wired.until(() -> n1.facts.size() == 1, "answered");
+        transports.until(() -> n1.facts.size() == 1, "answered");
         n1.transport.peers(bare);
-        wired.until(() -> n1.facts.size() == 2, "and again");
+        transports.until(() -> n1.facts.size() == 2, "and again");
     }
 
     @Test
     void aProbeOfANodeInAnotherClusterIsRefused() {
-        Member n1 = wired.start("n1");
-        Member other = wired.start(
-                TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", Wired.CLUSTER, "other", 1, 0)), Resolver.SYSTEM);
+        Member n1 = transports.start("n1");
+        Member other = transports.start(
+                TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", LoopbackTransports.CLUSTER, "other", 1, 0)),
+                Resolver.SYSTEM);
         n1.transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", other.transport.port())));
-        wired.until(() -> n1.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "refused");
+        transports.until(() -> n1.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "refused");
         assertTrue(n1.facts.isEmpty(), n1.facts.toString());
     }
 
     @Test
     void aNodeWithoutAClusterMayProbeButNotConnect() {
-        Member n1 = wired.start("n1");
-        Member fresh = wired.start(
+        Member n1 = transports.start("n1");
+        Member fresh = transports.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", ClusterId.UNKNOWN, "test", 1, 0)),
                 Resolver.SYSTEM);
         n1.transport.peers(List.of(fresh.address()));
         fresh.transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", n1.transport.port()), n1.address()));
-        wired.until(() -> !fresh.facts.isEmpty(), "identified");
-        wired.until(() -> fresh.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "but not joined");
+        transports.until(() -> !fresh.facts.isEmpty(), "identified");
+        transports.until(() -> fresh.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "but not joined");
         assertEquals(List.of("identified 127.0.0.1:" + n1.transport.port() + " n1"), fresh.facts);
     }
 

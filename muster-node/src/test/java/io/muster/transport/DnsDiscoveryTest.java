@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.discovery.Discovery;
-import io.muster.transport.Wired.Member;
+import io.muster.transport.LoopbackTransports.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -18,27 +18,29 @@ import org.junit.jupiter.api.Timeout;
 /** Checks that members find, identify and connect to each other, given only one DNS name. */
 @Timeout(60)
 class DnsDiscoveryTest {
-    private final Wired wired = new Wired();
+    private final LoopbackTransports transports = new LoopbackTransports();
 
     @AfterEach
     void close() {
-        wired.close();
+        transports.close();
     }
 
     @Test
     void oneDnsNameFindsAllMembersIncludingTheLocalOne() {
         Loopback.assume(2, 3);
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         int port = n1.transport.port();
-        Member n2 = wired.start(TransportConfig.of("127.0.0.2", port, Wired.node("n2")), Resolver.SYSTEM);
-        Member n3 = wired.start(TransportConfig.of("127.0.0.3", port, Wired.node("n3")), Resolver.SYSTEM);
+        Member n2 =
+                transports.start(TransportConfig.of("127.0.0.2", port, LoopbackTransports.node("n2")), Resolver.SYSTEM);
+        Member n3 =
+                transports.start(TransportConfig.of("127.0.0.3", port, LoopbackTransports.node("n3")), Resolver.SYSTEM);
         Resolver zone = name -> List.of(address(3), address(1), address(2));
         for (Member member : List.of(n1, n2, n3)) {
             Discovery dns =
                     Discovery.byName("cluster.example", port, Duration.ofSeconds(5), zone, member.transport::wakeup);
-            wired.until(
+            transports.until(
                     () -> {
-                        List<PeerAddress> found = dns.poll(wired.now());
+                        List<PeerAddress> found = dns.poll(transports.now());
                         if (found != null) {
                             member.transport.peers(found);
                         }
@@ -50,7 +52,7 @@ class DnsDiscoveryTest {
                 "identified 127.0.0.1:" + port + " n1",
                 "identified 127.0.0.2:" + port + " n2",
                 "identified 127.0.0.3:" + port + " n3");
-        wired.until(
+        transports.until(
                 () -> n1.facts.containsAll(all) && n2.facts.containsAll(all) && n3.facts.containsAll(all),
                 "all nodes know each other");
         assertEquals(all, new HashSet<>(n1.facts));
@@ -59,7 +61,7 @@ class DnsDiscoveryTest {
                 PeerAddress.of("n2", "127.0.0.2", port),
                 PeerAddress.of("n3", "127.0.0.3", port));
         List.of(n1, n2, n3).forEach(member -> member.transport.peers(named));
-        wired.until(() -> n1.sees(n2) && n1.sees(n3) && n2.sees(n3) && n3.sees(n2), "connected");
+        transports.until(() -> n1.sees(n2) && n1.sees(n3) && n2.sees(n3) && n3.sees(n2), "connected");
         assertTrue(n1.stats().refusals(DisconnectReason.IDENTIFIED) >= 3);
     }
 

@@ -1,11 +1,11 @@
 package io.muster.transport;
 
-import static io.muster.transport.Stranger.greeting;
+import static io.muster.transport.RawClient.greeting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.transport.Wired.Member;
+import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.ClusterId;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Hello;
@@ -21,24 +21,24 @@ import org.junit.jupiter.api.Timeout;
 /** Checks which peers are admitted, what rejected peers are told, and that other connections are unaffected. */
 @Timeout(60)
 class HandshakeTest {
-    private final Wired wired = new Wired();
-    private Member n1 = wired.start(config(0), Resolver.SYSTEM);
-    private Member n3 = wired.start("n3");
+    private final LoopbackTransports transports = new LoopbackTransports();
+    private Member n1 = transports.start(config(0), Resolver.SYSTEM);
+    private Member n3 = transports.start("n3");
 
     private static TransportConfig config(long schema) {
-        return Wired.config(new LocalNode("n1", Wired.CLUSTER, "test", 1, schema));
+        return LoopbackTransports.config(new LocalNode("n1", LoopbackTransports.CLUSTER, "test", 1, schema));
     }
 
     @BeforeEach
     void connect() {
         n3.transport.peers(List.of(n1.address()));
         n1.transport.peers(List.of(n3.address(), PeerAddress.of("n2", "127.0.0.1", 1)));
-        wired.until(() -> n1.sees(n3) && n3.sees(n1), "the two good ones connected");
+        transports.until(() -> n1.sees(n3) && n3.sees(n1), "the two good ones connected");
     }
 
     @AfterEach
     void close() {
-        wired.close();
+        transports.close();
     }
 
     private static Hello hello() {
@@ -47,14 +47,13 @@ class HandshakeTest {
 
     private void assertRefused(Hello hello, DisconnectReason reason, String... words) {
         long before = n1.stats().refusals(reason);
-        try (Stranger stranger = Stranger.join(n1, hello)) {
-            wired.until(stranger::isEnded, "refused");
+        try (RawClient client = RawClient.join(n1, hello)) {
+            transports.until(client::isEnded, "refused");
             assertEquals(
-                    reason.code(), stranger.goodbye().code(), stranger.goodbye().text());
+                    reason.code(), client.goodbye().code(), client.goodbye().text());
             for (String word : words) {
                 assertTrue(
-                        stranger.goodbye().text().contains(word),
-                        stranger.goodbye().text());
+                        client.goodbye().text().contains(word), client.goodbye().text());
             }
         }
         assertEquals(before + 1, n1.stats().refusals(reason));
@@ -63,8 +62,8 @@ class HandshakeTest {
 
     @Test
     void aCompatibleHelloIsAccepted() {
-        try (Stranger stranger = Stranger.join(n1, hello())) {
-            wired.until(() -> stranger.heard(FrameKind.HELLO_OK), "answered");
+        try (RawClient client = RawClient.join(n1, hello())) {
+            transports.until(() -> client.heard(FrameKind.HELLO_OK), "answered");
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
         }
     }
@@ -78,7 +77,11 @@ class HandshakeTest {
     @Test
     void otherClusterIdIsRefused() {
         Hello other = greeting("n2").cluster(new ClusterId(3, 4)).hello();
-        assertRefused(other, DisconnectReason.WRONG_CLUSTER, Wired.CLUSTER.toString(), new ClusterId(3, 4).toString());
+        assertRefused(
+                other,
+                DisconnectReason.WRONG_CLUSTER,
+                LoopbackTransports.CLUSTER.toString(),
+                new ClusterId(3, 4).toString());
         Hello unknown = greeting("n2").cluster(ClusterId.UNKNOWN).hello();
         assertRefused(unknown, DisconnectReason.WRONG_CLUSTER, "unknown");
     }
@@ -88,8 +91,8 @@ class HandshakeTest {
         Hello newer = greeting("n2").versions(2, 3).hello();
         assertRefused(newer, DisconnectReason.NO_COMMON_VERSION, "1-1", "2-3");
         Hello both = greeting("n2").versions(1, 3).hello();
-        try (Stranger stranger = Stranger.join(n1, both)) {
-            wired.until(() -> stranger.heard(FrameKind.HELLO_OK), "answered");
+        try (RawClient client = RawClient.join(n1, both)) {
+            transports.until(() -> client.heard(FrameKind.HELLO_OK), "answered");
         }
     }
 
@@ -111,11 +114,11 @@ class HandshakeTest {
 
     @Test
     void aDifferentCommandSchemaIsRefusedWithBothFingerprints() {
-        wired.stop(n1);
-        n1 = wired.start(config(0xABCD), Resolver.SYSTEM);
+        transports.stop(n1);
+        n1 = transports.start(config(0xABCD), Resolver.SYSTEM);
         n1.transport.peers(List.of(n3.address(), PeerAddress.of("n2", "127.0.0.1", 1)));
         n3.transport.peers(List.of(n1.address()));
-        wired.until(() -> n1.sees(n3) && n3.sees(n1), "no schema on one side is not compared");
+        transports.until(() -> n1.sees(n3) && n3.sees(n1), "no schema on one side is not compared");
         Hello other = greeting("n2").schema(0x1234).hello();
         assertRefused(other, DisconnectReason.WRONG_SCHEMA, "abcd", "1234");
     }
@@ -128,68 +131,68 @@ class HandshakeTest {
 
     @Test
     void diallingFailsIfAnUnexpectedNodeListensAtTheAddress() {
-        Member n2 = wired.start("n2");
+        Member n2 = transports.start("n2");
         // Where n2 expects n1, n3 listens.
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", n3.transport.port())));
-        wired.until(() -> n2.stats().refusals(DisconnectReason.WRONG_NODE) > 0, "found out");
+        transports.until(() -> n2.stats().refusals(DisconnectReason.WRONG_NODE) > 0, "found out");
         assertTrue(n2.facts.isEmpty(), n2.facts.toString());
     }
 
     @Test
     void aNodeThatDialsItselfDoesNotReportADuplicateId() {
-        Member n2 = wired.start("n2");
+        Member n2 = transports.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", n2.transport.port())));
-        wired.until(() -> n2.stats().refusals(DisconnectReason.WRONG_NODE) > 1, "found out on both sides");
+        transports.until(() -> n2.stats().refusals(DisconnectReason.WRONG_NODE) > 1, "found out on both sides");
         assertEquals(0, n2.stats().refusals(DisconnectReason.DUPLICATE_ID));
         assertTrue(n2.facts.isEmpty(), n2.facts.toString());
     }
 
     @Test
     void twoProcessesWithOneIdDoNotKeepReplacingEachOther() {
-        try (Stranger first = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 11))) {
-            wired.until(() -> first.heard(FrameKind.HELLO_OK), "the first one is in");
-            Stranger second = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 22));
-            wired.until(() -> second.heard(FrameKind.HELLO_OK) && first.isEnded(), "the second took its place");
+        try (RawClient first = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 11))) {
+            transports.until(() -> first.heard(FrameKind.HELLO_OK), "the first one is in");
+            RawClient second = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 22));
+            transports.until(() -> second.heard(FrameKind.HELLO_OK) && first.isEnded(), "the second took its place");
             assertRefused(
-                    Stranger.hello("n2", Hello.CONTROL, 11), DisconnectReason.DUPLICATE_ID, "muster.node.id 'n2'");
+                    RawClient.hello("n2", Hello.CONTROL, 11), DisconnectReason.DUPLICATE_ID, "muster.node.id 'n2'");
             assertFalse(second.isEnded());
             second.close();
-            wired.until(() -> !n1.transport.connected(NodeKey.of("n2")), "the second one was stopped");
+            transports.until(() -> !n1.transport.connected(NodeKey.of("n2")), "the second one was stopped");
         }
-        try (Stranger back = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 11))) {
-            wired.until(() -> back.heard(FrameKind.HELLO_OK), "the first one is in again");
+        try (RawClient back = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 11))) {
+            transports.until(() -> back.heard(FrameKind.HELLO_OK), "the first one is in again");
         }
     }
 
     @Test
     void secondHelloIsRefused() {
-        try (Stranger stranger = Stranger.join(n1, hello())) {
-            wired.until(() -> stranger.heard(FrameKind.HELLO_OK), "answered");
-            stranger.say(HelloCodec.encode(hello(), FrameKind.HELLO));
-            wired.until(stranger::isEnded, "closed");
-            assertEquals(DisconnectReason.BAD_FRAME.code(), stranger.goodbye().code());
+        try (RawClient client = RawClient.join(n1, hello())) {
+            transports.until(() -> client.heard(FrameKind.HELLO_OK), "answered");
+            client.say(HelloCodec.encode(hello(), FrameKind.HELLO));
+            transports.until(client::isEnded, "closed");
+            assertEquals(DisconnectReason.BAD_FRAME.code(), client.goodbye().code());
         }
     }
 
     @Test
     void aHandshakeResponseInPlaceOfAHelloIsRefused() {
-        try (Stranger stranger = Stranger.connect(n1).magic()) {
-            stranger.say(HelloCodec.encode(hello(), FrameKind.HELLO_OK));
-            wired.until(stranger::isEnded, "closed");
-            assertEquals(DisconnectReason.BAD_HELLO.code(), stranger.goodbye().code());
+        try (RawClient client = RawClient.connect(n1).magic()) {
+            client.say(HelloCodec.encode(hello(), FrameKind.HELLO_OK));
+            transports.until(client::isEnded, "closed");
+            assertEquals(DisconnectReason.BAD_HELLO.code(), client.goodbye().code());
         }
     }
 
     @Test
     void peersWithDifferentTimeoutsStillConnect() {
-        TransportConfig usual = Wired.config(Wired.node("n2"));
+        TransportConfig usual = LoopbackTransports.config(LoopbackTransports.node("n2"));
         LinkTiming slower = LinkTiming.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(2));
-        Member n2 =
-                wired.start(new TransportConfig("127.0.0.1", 0, usual.node(), slower, usual.bounds()), Resolver.SYSTEM);
+        Member n2 = transports.start(
+                new TransportConfig("127.0.0.1", 0, usual.node(), slower, usual.bounds()), Resolver.SYSTEM);
         n2.transport.peers(List.of(n1.address()));
         n1.transport.peers(List.of(n3.address(), n2.address()));
-        wired.until(() -> n1.sees(n2) && n2.sees(n1), "connected all the same");
-        Hello theirs = Stranger.hello("n2", 0, 1);
+        transports.until(() -> n1.sees(n2) && n2.sees(n1), "connected all the same");
+        Hello theirs = RawClient.hello("n2", 0, 1);
         TransportConfig mine = new TransportConfig("h", 1, usual.node(), slower, usual.bounds());
         assertEquals(
                 "heartbeat interval in ms is 500 here and 300 there,"

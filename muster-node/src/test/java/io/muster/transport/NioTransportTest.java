@@ -11,7 +11,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Message;
 import io.muster.raft.Payload;
-import io.muster.transport.Wired.Member;
+import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.Call;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Hello;
@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the delivery, ordering, limits and closing of connections between members. */
 @Timeout(60)
 class NioTransportTest {
-    private final Wired wired = new Wired();
+    private final LoopbackTransports transports = new LoopbackTransports();
 
     @AfterEach
     void close() {
-        wired.close();
+        transports.close();
     }
 
     private static Message beat(Member from, Member to, long round) {
@@ -51,12 +51,12 @@ class NioTransportTest {
 
     @Test
     void deliversEveryKindOfMessageAndCall() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         Samples.messages().values().forEach(message -> assertTrue(n1.transport.send(message)));
         Samples.calls().values().forEach(call -> assertTrue(n1.transport.send(n2.key(), call)));
-        wired.until(
+        transports.until(
                 () -> n2.messages.size() == Samples.messages().size()
                         && n2.calls.size() == Samples.calls().size(),
                 "everything delivered");
@@ -66,9 +66,9 @@ class NioTransportTest {
 
     @Test
     void aConnectionKeepsTheMessageOrderAndBatchesItsWrites() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         long writes = n1.stats().count(TransportStats.Counter.WRITES);
         List<Message> sent = new ArrayList<>();
         for (int round = 0; round < 1000; round++) {
@@ -77,30 +77,30 @@ class NioTransportTest {
         }
         n1.transport.flush();
         assertEquals(writes + 1, n1.stats().count(TransportStats.Counter.WRITES));
-        wired.until(() -> n2.messages.size() == sent.size(), "all delivered");
+        transports.until(() -> n2.messages.size() == sent.size(), "all delivered");
         assertEquals(sent, n2.messages);
     }
 
     @Test
     void carriesLargeFramesBothWays() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         List<Message> sent = new ArrayList<>();
         for (int bytes : new int[] {65_000, 65_536, 65_537, 1 << 20, 8 << 20, 3}) {
             sent.add(append(n1, n2, bytes));
         }
         sent.forEach(message -> assertTrue(n1.transport.send(message)));
         n2.transport.send(append(n2, n1, 8 << 20));
-        wired.until(() -> n2.messages.size() == sent.size() && n1.messages.size() == 1, "all delivered");
+        transports.until(() -> n2.messages.size() == sent.size() && n1.messages.size() == 1, "all delivered");
         assertEquals(sent, n2.messages);
         assertEquals(append(n2, n1, 8 << 20), n1.messages.getFirst());
     }
 
     @Test
     void opensTwoConnectionsBetweenEachPairOfMembers() {
-        List<Member> all = List.of(wired.start("n1"), wired.start("n2"), wired.start("n3"));
-        wired.connectAll();
+        List<Member> all = List.of(transports.start("n1"), transports.start("n2"), transports.start("n3"));
+        transports.connectAll();
         for (Member member : all) {
             assertEquals(4, member.stats().open(), member.nodeId);
             assertEquals(4, member.facts.size(), member.nodeId + member.facts);
@@ -109,7 +109,7 @@ class NioTransportTest {
 
     @Test
     void dropsMessagesToUnconnectedPeers() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         assertFalse(n1.transport.send(new Message.ReadIndex(1, n1.key(), NodeKey.of("n2"), 1, 1)));
         assertFalse(n1.transport.send(NodeKey.of("n2"), new Call.Propose(1, 1, 1, 1, Payload.EMPTY)));
         assertEquals(2, n1.stats().count(TransportStats.Counter.DROPPED_UNCONNECTED));
@@ -118,38 +118,38 @@ class NioTransportTest {
 
     @Test
     void dropsFramesAboveTheLimitOfThePeer() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2", b -> new LinkBounds(1 << 20, 1 << 10, 1 << 20, 10, 10, 10));
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2", b -> new LinkBounds(1 << 20, 1 << 10, 1 << 20, 10, 10, 10));
+        transports.connectAll();
         assertFalse(n1.transport.send(append(n1, n2, 1 << 20)));
         assertEquals(1, n1.stats().count(TransportStats.Counter.DROPPED_TOO_LARGE));
         assertTrue(n1.transport.send(append(n1, n2, 1 << 10)));
-        wired.until(() -> n2.messages.size() == 1, "the smaller one delivered");
+        transports.until(() -> n2.messages.size() == 1, "the smaller one delivered");
     }
 
     @Test
     void idleConnectionsStayAliveByPings() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         for (int i = 0; i < 100; i++) {
-            wired.pass(Duration.ofMillis(301));
-            wired.turns(3);
+            transports.pass(Duration.ofMillis(301));
+            transports.turns(3);
         }
-        wired.until(() -> n1.transport.silenceNanos(n2.key()) < 3_000_000_000L, "heard again");
+        transports.until(() -> n1.transport.silenceNanos(n2.key()) < 3_000_000_000L, "heard again");
         assertEquals(2, n1.facts.size(), n1.facts.toString());
         assertEquals(2, n2.facts.size(), n2.facts.toString());
     }
 
     @Test
     void aSilentPeerIsDisconnectedAsIdle() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
-        try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
-            wired.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
-            wired.until(
+        try (RawClient n2 = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1))) {
+            transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
+            transports.until(
                     () -> {
-                        wired.pass(Duration.ofMillis(400));
+                        transports.pass(Duration.ofMillis(400));
                         return n1.facts.contains("disconnected n2 IDLE");
                     },
                     "the silent peer dropped");
@@ -161,16 +161,16 @@ class NioTransportTest {
     /** A quiescent group relies on this time, so repeated pauses must not keep an isolated node ready. */
     @Test
     void repeatedProcessPausesResetTheIdleTimeOfAPeerOnlyOnce() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
-        try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
-            wired.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
-            wired.pass(Duration.ofMinutes(1));
-            wired.until(() -> n2.heard(FrameKind.PING), "a ping");
+        try (RawClient n2 = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1))) {
+            transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
+            transports.pass(Duration.ofMinutes(1));
+            transports.until(() -> n2.heard(FrameKind.PING), "a ping");
             assertTrue(n1.transport.silenceNanos(NodeKey.of("n2"))
                     < Duration.ofMinutes(1).toNanos());
-            wired.pass(Duration.ofMinutes(1));
-            wired.turns(3);
+            transports.pass(Duration.ofMinutes(1));
+            transports.turns(3);
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
             assertTrue(n1.transport.silenceNanos(NodeKey.of("n2"))
                     >= Duration.ofMinutes(1).toNanos());
@@ -179,24 +179,24 @@ class NioTransportTest {
 
     @Test
     void aLocalPauseDoesNotDisconnectPeers() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
-        wired.pass(Duration.ofMinutes(1));
-        wired.turns(50);
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
+        transports.pass(Duration.ofMinutes(1));
+        transports.turns(50);
         assertTrue(n1.sees(n2) && n2.sees(n1));
         assertEquals(2, n1.facts.size(), n1.facts.toString());
     }
 
     @Test
     void slowPeerDoesNotHinderOthers() {
-        Member n1 = wired.start("n1", b -> new LinkBounds(64 << 20, 8 << 20, 1 << 20, 100, 100, 100));
-        Member n3 = wired.start("n3");
+        Member n1 = transports.start("n1", b -> new LinkBounds(64 << 20, 8 << 20, 1 << 20, 100, 100, 100));
+        Member n3 = transports.start("n3");
         n3.transport.peers(List.of(n1.address()));
         n1.transport.peers(List.of(n3.address(), PeerAddress.of("n2", "127.0.0.1", 1)));
-        try (Stranger n2 = Stranger.connect(n1, 4096).magic()) {
-            n2.say(HelloCodec.encode(Stranger.hello("n2", Hello.CONTROL, 1), FrameKind.HELLO));
-            wired.until(() -> n1.transport.connected(NodeKey.of("n2")) && n1.sees(n3), "both connected");
+        try (RawClient n2 = RawClient.connect(n1, 4096).magic()) {
+            n2.say(HelloCodec.encode(RawClient.hello("n2", Hello.CONTROL, 1), FrameKind.HELLO));
+            transports.until(() -> n1.transport.connected(NodeKey.of("n2")) && n1.sees(n3), "both connected");
             int taken = 0;
             Message big = new Message.Append(
                     1,
@@ -216,52 +216,53 @@ class NioTransportTest {
             for (int round = 0; round < 100; round++) {
                 assertTrue(n1.transport.send(beat(n1, n3, round)));
             }
-            wired.until(() -> n3.messages.size() == 100, "the other peer served");
+            transports.until(() -> n3.messages.size() == 100, "the other peer served");
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
         }
     }
 
     @Test
     void aCloseOrResetByThePeerIsReportedAtOnce() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
-        Stranger first = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
-        wired.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
+        RawClient first = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1));
+        transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
         // A socket that closes with unread bytes would send a reset.
-        wired.until(() -> first.heard(FrameKind.HELLO_OK), "answer read");
+        transports.until(() -> first.heard(FrameKind.HELLO_OK), "answer read");
         first.close();
-        wired.until(() -> n1.facts.contains("disconnected n2 CLOSED_BY_PEER"), "end seen");
-        Stranger second = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 2));
-        wired.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
+        transports.until(() -> n1.facts.contains("disconnected n2 CLOSED_BY_PEER"), "end seen");
+        RawClient second = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 2));
+        transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
         second.reset();
-        wired.until(() -> n1.facts.contains("disconnected n2 RESET"), "reset seen");
+        transports.until(() -> n1.facts.contains("disconnected n2 RESET"), "reset seen");
         assertTrue(DisconnectReason.RESET.evidence() && DisconnectReason.CLOSED_BY_PEER.evidence());
     }
 
     @Test
     void aStoppingMemberTellsItsPeersTheReason() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
-        wired.stop(n1);
-        wired.until(() -> n2.facts.contains("disconnected n1 STOPPING"), "goodbye heard");
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
+        transports.stop(n1);
+        transports.until(() -> n2.facts.contains("disconnected n1 STOPPING"), "goodbye heard");
         assertThrows(IllegalStateException.class, () -> n1.transport.poll(0, n1));
         n1.transport.close();
     }
 
     @Test
     void aPeerThatRestartsFiftyTimesIsFoundEachTimeAndLeavesNothingOpen() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         long before = descriptors();
         for (int i = 0; i < 50; i++) {
             Member gone = n2;
-            wired.stop(gone);
-            wired.until(() -> !n1.sees(gone), "end seen");
-            Member reborn = wired.start("n2");
-            wired.introduce();
-            wired.until(() -> n1.sees(reborn) && reborn.sees(n1) && reborn.facts.size() >= 2, "both lanes up again");
+            transports.stop(gone);
+            transports.until(() -> !n1.sees(gone), "end seen");
+            Member reborn = transports.start("n2");
+            transports.introduce();
+            transports.until(
+                    () -> n1.sees(reborn) && reborn.sees(n1) && reborn.facts.size() >= 2, "both lanes up again");
             n2 = reborn;
         }
         long after = descriptors();
@@ -276,20 +277,20 @@ class NioTransportTest {
 
     @Test
     void newerConnectionReplacesAnOlderOneAndItsMessages() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         long n2 = NodeKey.of("n2");
-        try (Stranger old = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
-                Stranger oldBulk = Stranger.join(n1, Stranger.hello("n2", Hello.BULK, 1))) {
-            wired.until(() -> n1.facts.size() == 2, "both lanes up");
+        try (RawClient old = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1));
+                RawClient oldBulk = RawClient.join(n1, RawClient.hello("n2", Hello.BULK, 1))) {
+            transports.until(() -> n1.facts.size() == 2, "both lanes up");
             old.say(new Message.ReadIndex(1, n2, n1.key(), 1, 1));
-            wired.until(() -> n1.messages.size() == 1, "the old incarnation heard");
-            try (Stranger reborn = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 2))) {
-                wired.until(() -> reborn.heard(FrameKind.HELLO_OK), "the new incarnation connected");
+            transports.until(() -> n1.messages.size() == 1, "the old incarnation heard");
+            try (RawClient reborn = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 2))) {
+                transports.until(() -> reborn.heard(FrameKind.HELLO_OK), "the new incarnation connected");
                 old.say(new Message.ReadIndex(1, n2, n1.key(), 1, 2));
                 reborn.say(new Message.ReadIndex(1, n2, n1.key(), 1, 3));
-                wired.until(() -> n1.messages.size() == 2, "the new incarnation heard");
-                wired.until(() -> old.isEnded() && oldBulk.isEnded(), "the old incarnation closed");
+                transports.until(() -> n1.messages.size() == 2, "the new incarnation heard");
+                transports.until(() -> old.isEnded() && oldBulk.isEnded(), "the old incarnation closed");
                 assertEquals(new Message.ReadIndex(1, n2, n1.key(), 1, 3), n1.messages.getLast());
                 assertEquals(
                         List.of("disconnected n2 REPLACED", "calls disconnected n2 REPLACED", "connected n2"),
@@ -300,15 +301,15 @@ class NioTransportTest {
 
     @Test
     void reconnectingTheControlConnectionWithoutARestartKeepsTheBulkConnection() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
-        try (Stranger old = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1));
-                Stranger bulk = Stranger.join(n1, Stranger.hello("n2", Hello.BULK, 1))) {
-            wired.until(() -> n1.facts.size() == 2, "both lanes up");
-            try (Stranger next = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
-                wired.until(() -> next.heard(FrameKind.HELLO_OK) && old.isEnded(), "replaced");
+        try (RawClient old = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1));
+                RawClient bulk = RawClient.join(n1, RawClient.hello("n2", Hello.BULK, 1))) {
+            transports.until(() -> n1.facts.size() == 2, "both lanes up");
+            try (RawClient next = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1))) {
+                transports.until(() -> next.heard(FrameKind.HELLO_OK) && old.isEnded(), "replaced");
                 assertFalse(bulk.isEnded());
-                wired.until(() -> n1.facts.size() == 4, "told");
+                transports.until(() -> n1.facts.size() == 4, "told");
                 assertEquals(List.of("disconnected n2 REPLACED", "connected n2"), n1.facts.subList(2, 4));
             }
         }
@@ -316,17 +317,17 @@ class NioTransportTest {
 
     @Test
     void removedPeerLosesItsConnections() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         n1.transport.peers(List.of());
-        wired.until(() -> n1.facts.contains("disconnected n2 REMOVED") && !n2.sees(n1), "both sides closed");
-        wired.until(() -> n2.stats().refusals(DisconnectReason.UNKNOWN_MEMBER) > 0, "and not let in again");
+        transports.until(() -> n1.facts.contains("disconnected n2 REMOVED") && !n2.sees(n1), "both sides closed");
+        transports.until(() -> n2.stats().refusals(DisconnectReason.UNKNOWN_MEMBER) > 0, "and not let in again");
     }
 
     @Test
     void wakeupFromAnotherThreadEndsTheWait() throws InterruptedException {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         for (int i = 0; i < 20; i++) {
             Thread other = Thread.ofVirtual().start(n1.transport::wakeup);
             // Would last longer than the time limit of this test if the wakeup were lost.
@@ -338,25 +339,26 @@ class NioTransportTest {
 
     @Test
     void aPortInUseFailsAtOnceAndNamesTheSetting() {
-        Member n1 = wired.start("n1");
+        Member n1 = transports.start("n1");
         int port = n1.transport.port();
-        TransportConfig same = TransportConfig.of("127.0.0.1", port, Wired.node("n2"));
+        TransportConfig same = TransportConfig.of("127.0.0.1", port, LoopbackTransports.node("n2"));
         String message = String.valueOf(assertThrows(
                         CannotListenException.class, () -> NioTransport.open(same, System::nanoTime, new Random(1)))
                 .getMessage());
         assertTrue(message.contains("127.0.0.1:" + port) && message.contains("muster.node.port"), message);
-        TransportConfig nowhere = TransportConfig.of("no-such-host.invalid", port, Wired.node("n2"));
+        TransportConfig nowhere = TransportConfig.of("no-such-host.invalid", port, LoopbackTransports.node("n2"));
         assertThrows(CannotListenException.class, () -> NioTransport.open(nowhere, System::nanoTime, new Random(1)));
     }
 
     @Test
     void portIsFreeAfterClose() {
-        Member n1 = wired.start("n1");
-        Member n2 = wired.start("n2");
-        wired.connectAll();
+        Member n1 = transports.start("n1");
+        Member n2 = transports.start("n2");
+        transports.connectAll();
         int port = n1.transport.port();
-        wired.stop(n1);
-        Member again = wired.start(TransportConfig.of("127.0.0.1", port, Wired.node("n1")), Resolver.SYSTEM);
+        transports.stop(n1);
+        Member again =
+                transports.start(TransportConfig.of("127.0.0.1", port, LoopbackTransports.node("n1")), Resolver.SYSTEM);
         assertEquals(port, again.transport.port());
         assertTrue(n2.stats().open() > 0);
     }

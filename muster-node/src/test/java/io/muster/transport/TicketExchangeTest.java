@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class TicketExchangeTest {
     private static final PeerAuthenticator ANYONE = peer -> new Accepted(Instant.MAX);
 
-    private final Wired wired = new Wired();
+    private final LoopbackTransports transports = new LoopbackTransports();
     private final Map<String, PeerAuthentication> authentications = new TreeMap<>();
     private final List<String> heardByPolicy = new ArrayList<>();
     private volatile Instant now = Instant.EPOCH;
@@ -58,15 +58,15 @@ class TicketExchangeTest {
 
     @AfterEach
     void stop() {
-        wired.close();
+        transports.close();
     }
 
-    private Wired.Member start(String id, PeerAuthenticator... chain) throws JwtException {
+    private LoopbackTransports.Member start(String id, PeerAuthenticator... chain) throws JwtException {
         return start(id, id, "required", chain);
     }
 
     /** Starts a member. Without authenticators it announces tickets but sends none, unless the mode is off. */
-    private Wired.Member start(String id, String ticketId, String mode, PeerAuthenticator... chain)
+    private LoopbackTransports.Member start(String id, String ticketId, String mode, PeerAuthenticator... chain)
             throws JwtException {
         Map<String, String> keys = Map.of(
                 "muster.node.id",
@@ -82,7 +82,7 @@ class TicketExchangeTest {
         }
         if (chain.length > 0) {
             authentications.put(
-                    id, new PeerAuthentication(config, List.of(chain), () -> now, Runnable::run, wired.now()));
+                    id, new PeerAuthentication(config, List.of(chain), () -> now, Runnable::run, transports.now()));
         }
         HandshakePolicy policy = new HandshakePolicy() {
             @Override
@@ -95,12 +95,13 @@ class TicketExchangeTest {
                 heardByPolicy.add(id);
             }
         };
-        LinkTiming timing = LinkTiming.of(Duration.ofMillis(300), Wired.PATIENCE, Wired.PATIENCE);
-        return wired.start(
+        LinkTiming timing =
+                LinkTiming.of(Duration.ofMillis(300), LoopbackTransports.PATIENCE, LoopbackTransports.PATIENCE);
+        return transports.start(
                 new TransportConfig(
                         "127.0.0.1",
                         0,
-                        Wired.node(id),
+                        LoopbackTransports.node(id),
                         timing,
                         LinkBounds.DEFAULT,
                         policy,
@@ -118,21 +119,22 @@ class TicketExchangeTest {
     }
 
     private void run(Duration time) {
-        long end = wired.now() + time.toNanos();
-        wired.until(() -> wired.now() - end > 0, "the time has passed");
+        long end = transports.now() + time.toNanos();
+        transports.until(() -> transports.now() - end > 0, "the time has passed");
     }
 
-    private void assertCutWithinASecond(Wired.Member member) {
-        long begin = wired.now();
-        wired.until(() -> member.stats().disconnects(DisconnectReason.TICKET_EXPIRED) == 2, "both lanes are cut");
-        assertTrue(wired.now() - begin < 1_000_000_000L);
+    private void assertCutWithinASecond(LoopbackTransports.Member member) {
+        long begin = transports.now();
+        transports.until(() -> member.stats().disconnects(DisconnectReason.TICKET_EXPIRED) == 2, "both lanes are cut");
+        assertTrue(transports.now() - begin < 1_000_000_000L);
         assertNull(claimOfSecond());
     }
 
-    private void assertProbeRefused(Wired.Member from, Wired.Member to, DisconnectReason reason) {
+    private void assertProbeRefused(
+            LoopbackTransports.Member from, LoopbackTransports.Member to, DisconnectReason reason) {
         long before = from.stats().refusals(reason);
         from.transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", to.transport.port())));
-        wired.until(() -> from.stats().refusals(reason) > before, "the probe is refused");
+        transports.until(() -> from.stats().refusals(reason) > before, "the probe is refused");
         from.transport.peers(List.of());
         assertEquals(List.of(), from.facts);
         assertFalse(heardByPolicy.contains("n1"));
@@ -143,15 +145,15 @@ class TicketExchangeTest {
         Attestation first = new Attestation();
         Attestation second = new Attestation();
         first.evidence = "900" + " ".repeat(60 << 10);
-        Wired.Member n1 = start("n1", first, ANYONE);
-        Wired.Member n2 = start("n2", second);
-        wired.connectAll();
+        LoopbackTransports.Member n1 = start("n1", first, ANYONE);
+        LoopbackTransports.Member n2 = start("n2", second);
+        transports.connectAll();
         assertEquals(List.of("100"), claimOfSecond());
 
         second.evidence = "200";
-        wired.until(() -> claimOfSecond().contains("200"), "the renewal is accepted");
+        transports.until(() -> claimOfSecond().contains("200"), "the renewal is accepted");
         second.evidence = "wrong";
-        wired.until(
+        transports.until(
                 () -> authentications.get("n2").warnings().anyMatch(text -> text.contains("unknown image")),
                 "n2 warns");
         now = Instant.ofEpochSecond(199);
@@ -161,14 +163,14 @@ class TicketExchangeTest {
         now = Instant.ofEpochSecond(200);
         assertCutWithinASecond(n1);
         second.evidence = "300";
-        wired.until(() -> n1.sees(n2), "n2 is back");
+        transports.until(() -> n1.sees(n2), "n2 is back");
     }
 
     @Test
     void aRevocationCutsTheConnectionWhileALaterAuthenticatorThrows() throws Exception {
         AtomicBoolean revoked = new AtomicBoolean();
         AtomicBoolean broken = new AtomicBoolean();
-        Wired.Member n1 = start(
+        LoopbackTransports.Member n1 = start(
                 "n1",
                 new Attestation(),
                 peer -> revoked.get() && peer.claims().containsKey("until")
@@ -181,10 +183,10 @@ class TicketExchangeTest {
                     return new Accepted(Instant.MAX);
                 });
         start("n2", new Attestation());
-        wired.connectAll();
+        transports.connectAll();
 
         broken.set(true);
-        wired.until(() -> metric("failures_total") > 4, "failures are counted");
+        transports.until(() -> metric("failures_total") > 4, "failures are counted");
         assertEquals(2, n1.facts.size(), n1.facts::toString);
         revoked.set(true);
         assertCutWithinASecond(n1);
@@ -193,35 +195,36 @@ class TicketExchangeTest {
     @Test
     void anAuthenticatorThatHangsForOnePeerRefusesOnlyThatPeer() throws Exception {
         Semaphore hang = new Semaphore(0);
-        Wired.Member n1 = start("n1", peer -> {
+        LoopbackTransports.Member n1 = start("n1", peer -> {
             if (peer.nodeId().equals("n3")) {
                 hang.acquireUninterruptibly();
             }
             return new Accepted(Instant.MAX);
         });
-        Wired.Member n2 = start("n2", ANYONE);
-        Wired.Member n3 = start("n3", ANYONE);
+        LoopbackTransports.Member n2 = start("n2", ANYONE);
+        LoopbackTransports.Member n3 = start("n3", ANYONE);
         try {
-            wired.introduce();
-            wired.until(() -> n1.sees(n2) && n1.stats().refusals(DisconnectReason.TICKET_REFUSED) > 0, "n3 is refused");
+            transports.introduce();
+            transports.until(
+                    () -> n1.sees(n2) && n1.stats().refusals(DisconnectReason.TICKET_REFUSED) > 0, "n3 is refused");
             assertFalse(n1.sees(n3));
             assertTrue(authentications.get("n1").warnings().anyMatch(text -> text.contains("no answer within")));
         } finally {
             hang.release(1000);
         }
-        wired.until(() -> n1.sees(n3), "the authenticator has recovered");
+        transports.until(() -> n1.sees(n3), "the authenticator has recovered");
     }
 
     @Test
     void nothingPassesInEitherDirectionWithoutAValidTicketForTheSameId() throws Exception {
         Attestation wrong = new Attestation();
         wrong.evidence = "wrong";
-        Wired.Member n1 = start("n1", new Attestation());
-        for (Wired.Member other : List.of(start("n2", wrong), start("n3", "n3", "off"))) {
+        LoopbackTransports.Member n1 = start("n1", new Attestation());
+        for (LoopbackTransports.Member other : List.of(start("n2", wrong), start("n3", "n3", "off"))) {
             assertProbeRefused(other, n1, DisconnectReason.TICKET_REFUSED);
             assertProbeRefused(n1, other, DisconnectReason.TICKET_REFUSED);
         }
-        for (Wired.Member other : List.of(start("n4"), start("n5", "n6", "required", new Attestation()))) {
+        for (LoopbackTransports.Member other : List.of(start("n4"), start("n5", "n6", "required", new Attestation()))) {
             assertProbeRefused(other, n1, DisconnectReason.BAD_HELLO);
             assertProbeRefused(n1, other, DisconnectReason.BAD_HELLO);
         }
@@ -234,12 +237,12 @@ class TicketExchangeTest {
         start("n1", "n1", "optional", new Attestation());
         start("n2", "n2", "optional", second);
         start("n3", "n3", "off");
-        wired.connectAll();
-        wired.until(() -> metric("unverified_connections") == 4, "both peers are unverified");
+        transports.connectAll();
+        transports.until(() -> metric("unverified_connections") == 4, "both peers are unverified");
         assertNull(claimOfSecond());
 
         second.evidence = "100";
-        wired.until(() -> metric("unverified_connections") == 2, "n2 is verified");
+        transports.until(() -> metric("unverified_connections") == 2, "n2 is verified");
         assertEquals(List.of("100"), claimOfSecond());
     }
 }

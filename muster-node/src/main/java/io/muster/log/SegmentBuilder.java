@@ -9,13 +9,13 @@ import java.util.function.Consumer;
  * Creates a segment that joins the log as soon as it is named: the first segment, or a replacement for another. Its
  * content is complete and durable before that.
  */
-final class SegmentMaker {
+final class SegmentBuilder {
     private static final int COPY_AT_ONCE = 4 << 20;
 
     private final SegmentFiles files;
     private final SegmentHeader header;
 
-    SegmentMaker(SegmentFiles files, SegmentHeader header) {
+    SegmentBuilder(SegmentFiles files, SegmentHeader header) {
         this.files = files;
         this.header = header;
     }
@@ -35,17 +35,17 @@ final class SegmentMaker {
         return make(link, end.opening().parts(), last, writer -> carry(end, window, writer));
     }
 
-    private static Batch demand(SegmentScan scan) {
-        return scan.demand("the disk returned different bytes on a second read");
+    private static Batch require(SegmentScan scan) {
+        return scan.require("the disk returned different bytes on a second read");
     }
 
     private static void carry(LogRecovery.End end, Window window, BatchWriter writer) {
         SegmentScan scan = end.at().scan(window);
         while (scan.nextSeq() <= end.opening().lastBatch()) {
-            demand(scan);
+            require(scan);
         }
         while (scan.nextSeq() < end.scan().nextSeq()) {
-            Batch batch = demand(scan);
+            Batch batch = require(scan);
             Invariant.check(
                     writer.batchSeq() + 1 == batch.batchSeq() && writer.endOffset() == scan.batchOffset(),
                     "log",

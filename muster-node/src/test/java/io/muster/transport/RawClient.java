@@ -22,22 +22,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A raw socket with which a test plays a port scanner, a hung peer or a node. */
-final class Stranger implements AutoCloseable {
+final class RawClient implements AutoCloseable {
     private final SocketChannel channel;
     private final ByteBuffer in = ByteBuffer.allocate(1 << 20);
     private boolean ended;
 
-    private Stranger(SocketChannel channel) {
+    private RawClient(SocketChannel channel) {
         this.channel = channel;
     }
 
     /** Connects to a member. The operating system accepts the connection, so the member need not poll. */
-    static Stranger connect(Wired.Member to) {
+    static RawClient connect(LoopbackTransports.Member to) {
         return connect(to, 0);
     }
 
     /** Connects to a member with the given receive buffer size, or the default for 0. */
-    static Stranger connect(Wired.Member to, int receiveBuffer) {
+    static RawClient connect(LoopbackTransports.Member to, int receiveBuffer) {
         try {
             SocketChannel channel = SocketChannel.open();
             if (receiveBuffer > 0) {
@@ -45,7 +45,7 @@ final class Stranger implements AutoCloseable {
             }
             channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), to.transport.port()));
             channel.configureBlocking(false);
-            return new Stranger(channel);
+            return new RawClient(channel);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -53,7 +53,7 @@ final class Stranger implements AutoCloseable {
 
     /** Returns a valid greeting for this cluster. */
     static Greeting greeting(String nodeId) {
-        return Greeting.of(nodeId).cluster(Wired.CLUSTER);
+        return Greeting.of(nodeId).cluster(LoopbackTransports.CLUSTER);
     }
 
     static Hello hello(String nodeId, int lane, long incarnation) {
@@ -61,32 +61,32 @@ final class Stranger implements AutoCloseable {
     }
 
     /** Connects and sends a hello without waiting for the response. */
-    static Stranger join(Wired.Member to, Hello hello) {
+    static RawClient join(LoopbackTransports.Member to, Hello hello) {
         return connect(to).magic().say(HelloCodec.encode(hello, FrameKind.HELLO));
     }
 
-    Stranger magic() {
+    RawClient magic() {
         return say(ByteBuffer.allocate(8).putLong(0, WireVersion.MAGIC));
     }
 
-    Stranger say(String text) {
+    RawClient say(String text) {
         return say(ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    Stranger say(Message message) {
+    RawClient say(Message message) {
         ByteBuffer frame = ByteBuffer.allocate(FrameCodec.sizeOf(message));
         FrameCodec.encode(message, frame);
         return say(frame.flip());
     }
 
-    Stranger say(Call call) {
+    RawClient say(Call call) {
         ByteBuffer frame = ByteBuffer.allocate(FrameCodec.sizeOf(call));
         FrameCodec.encode(call, frame);
         return say(frame.flip());
     }
 
     /** Writes all bytes, which must fit the socket's buffer. */
-    Stranger say(ByteBuffer bytes) {
+    RawClient say(ByteBuffer bytes) {
         try {
             int more = 1000;
             while (bytes.hasRemaining() && more-- > 0) {

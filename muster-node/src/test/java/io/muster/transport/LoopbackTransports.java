@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** Transports on loopback that one thread drives. Tests advance their clock instead of waiting for timeouts. */
-final class Wired implements AutoCloseable {
+final class LoopbackTransports implements AutoCloseable {
     static final ClusterId CLUSTER = new ClusterId(1, 2);
     static final Duration PATIENCE = Duration.ofSeconds(20);
 

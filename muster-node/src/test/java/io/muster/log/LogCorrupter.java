@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Corrupts a data directory as a fuzzer's input directs. Each edit has one byte each for its kind, the file, the block
  * and the offset, followed by its arguments.
  */
-final class LogSpoiler {
+final class LogCorrupter {
     private static final int BLOCK = 512;
 
     /** The kinds of file corruption. */
@@ -46,7 +46,7 @@ final class LogSpoiler {
     private final ImageDevice device;
     private boolean forged;
 
-    LogSpoiler(ImageDevice device) {
+    LogCorrupter(ImageDevice device) {
         this.device = device;
     }
 

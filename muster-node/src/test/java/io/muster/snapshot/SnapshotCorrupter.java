@@ -4,10 +4,10 @@ import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 
 /** Recomputes the checksums of a corrupted file, as an attacker could. */
-final class SnapshotSpoiler {
+final class SnapshotCorrupter {
     private static final int FIXED = 64;
 
-    private SnapshotSpoiler() {}
+    private SnapshotCorrupter() {}
 
     /** Recomputes all checksums except that of the whole content. */
     static void reseal(byte[] file) {

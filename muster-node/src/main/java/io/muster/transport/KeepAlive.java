@@ -1,0 +1,91 @@
+package io.muster.transport;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the traffic of one {@link Link} to decide when to send a ping and when the peer has timed out. */
+final class KeepAlive {
+    /** The time per byte (256 KiB/s) that a large frame may take to arrive, in addition to one election timeout. */
+    private static final long BYTE_NANOS = 1_000_000_000L >> 18;
+
+    private final LinkTable table;
+    private final Duration idleTimeout;
+    private final long pingNanos;
+
+    private long receivedAt;
+    private long sentAt;
+
+    /** The length of the large frame that is being received, or 0 if there is none. */
+    private int frameBytes;
+
+    /** The deadline of the large frame that is being received, which holds memory that other links may need. */
+    private long frameDeadline;
+
+    KeepAlive(LinkTable table) {
+        this.table = table;
+        this.idleTimeout = table.config.timing().election();
+        this.pingNanos = table.config.timing().heartbeat().toNanos();
+        this.receivedAt = table.now;
+        this.sentAt = table.now;
+    }
+
+    long receivedAt() {
+        return receivedAt;
+    }
+
+    void received() {
+        receivedAt = table.now;
+    }
+
+    void sent() {
+        sentAt = table.now;
+    }
+
+    /** Starts the deadline for a partly received large frame of this length, unless it is already running. */
+    void awaitFrame(int bytes) {
+        if (bytes != frameBytes) {
+            frameBytes = bytes;
+            frameDeadline = table.now + idleTimeout.toNanos() + bytes * BYTE_NANOS;
+        }
+    }
+
+    void frameComplete() {
+        frameBytes = 0;
+    }
+
+    /** Returns a description of the timeout that has expired, or null. A link that is not being read is never idle. */
+    @Nullable
+    String timeout(boolean readingPaused) {
+        if (!readingPaused && table.now - idleAt() >= 0) {
+            return "nothing received for " + idleTimeout;
+        }
+        boolean stalled = frameBytes > 0 && table.now - frameDeadline >= 0;
+        return stalled ? "a frame of " + frameBytes + " bytes has stalled" : null;
+    }
+
+    boolean isPingDue() {
+        return table.now - sentAt >= pingNanos;
+    }
+
+    /** Returns the time of the next ping or of the idle timeout, whichever is earlier. */
+    long nextCheck(boolean readingPaused) {
+        long pingAt = (isPingDue() ? table.now : sentAt) + pingNanos;
+        return !readingPaused && idleAt() - pingAt < 0 ? idleAt() : pingAt;
+    }
+
+    private long idleAt() {
+        long silentSince = table.resumedAt - receivedAt > 0 ? table.resumedAt : receivedAt;
+        return silentSince + idleTimeout.toNanos();
+    }
+
+    /**
+     * Treats the peer as just heard after this process was paused, since the peer may have been paused too. This
+     * happens only once until more bytes arrive, so that repeated pauses cannot hide a dead peer.
+     */
+    void excludeProcessPause() {
+        if (receivedAt - table.resumedAt > 0) {
+            receivedAt = table.now;
+        }
+        frameBytes = 0; // The frame's deadline restarts with its next bytes.
+    }
+}
