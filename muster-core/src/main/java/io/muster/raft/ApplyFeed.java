@@ -55,7 +55,7 @@ final class ApplyFeed {
         }
     }
 
-    /** Entries that were no longer in memory have been read. */
+    /** Passes entries that were read back from storage to the state machine. */
     void fetched(List<Entry> entries, long upTo, Effects effects) {
         Entry first = entries.getFirst();
         if (!fetching || first.index() <= handed) {

@@ -77,7 +77,7 @@ final class Candidate implements RoleState {
 
     @Override
     public RoleState onTick() {
-        // always back to the pre-vote: a candidate that was cut off must not raise its term at every timeout
+        // Always restart with a pre-vote, so that an isolated candidate does not raise its term at every timeout.
         return state.now() >= deadline ? preVote(state) : this;
     }
 
@@ -177,7 +177,7 @@ final class Candidate implements RoleState {
         if (pre) {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
             long turn = state.now() + state.drawTurnTicks();
-            // With very many groups, an earlier start would defeat their spreading.
+            // On a node with many groups, elections are staggered. Keeping an earlier deadline would undo that.
             deadline = state.spreadTicks > 0 ? turn : Math.min(deadline, turn);
         }
         return this;

@@ -11,7 +11,7 @@ import java.util.List;
  * the log because they are still needed after their entries have left memory or been compacted.
  */
 final class Configurations {
-    /** A configuration and its entry; the first one may lie before the log. */
+    /** A configuration and the id of its log entry. The entry of the oldest configuration may already be compacted. */
     private record Placed(EntryId entry, Membership membership) {
         long index() {
             return entry.index();
@@ -35,7 +35,7 @@ final class Configurations {
         entries.forEach(this::appended);
     }
 
-    /** The configuration in force. */
+    /** Returns the configuration in force. */
     Membership latest() {
         return latest.membership;
     }
@@ -45,12 +45,12 @@ final class Configurations {
         return latest.entry;
     }
 
-    /** Index of the configuration in force. */
+    /** Returns the index of the configuration in force. */
     long latestIndex() {
         return latestEntry().index();
     }
 
-    /** The newest configuration up to a commit index. */
+    /** Returns the newest configuration at or before the commit index. */
     Membership committed(long commit) {
         return latestIndex() <= commit ? latest() : at(commit);
     }
@@ -66,7 +66,7 @@ final class Configurations {
         return found;
     }
 
-    /** Notes an entry if it is a configuration. */
+    /** Records an appended entry if it is a configuration. */
     void appended(Entry entry) {
         if (entry.kind() == EntryKind.CONFIG && entry.index() > latestIndex()) {
             latest = new Placed(entry.id(), Membership.decode(entry.payload()));
@@ -95,7 +95,7 @@ final class Configurations {
         return oldest.next();
     }
 
-    /** The log was replaced by a snapshot: no configuration of the replaced part is in force any more. */
+    /** Replaces all configurations with that of a snapshot that has replaced the log. */
     void replaced(Membership membership, EntryId last) {
         placed.clear();
         latest = new Placed(last, membership);

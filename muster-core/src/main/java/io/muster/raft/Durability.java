@@ -8,7 +8,7 @@ import java.util.Deque;
  * have since been overwritten.
  */
 final class Durability {
-    /** A write that has not been reported yet. {@code lastIndex} shrinks when a suffix is cut. */
+    /** A write that is not yet reported durable. {@code lastIndex} decreases when the log is truncated. */
     private static final class Pending {
         private final long sequence;
         private final long since;
@@ -28,7 +28,7 @@ final class Durability {
         this.durableIndex = durableIndex;
     }
 
-    /** Highest index that is durable and still part of the log. */
+    /** Returns the highest index that is durable and still part of the log. */
     long durableIndex() {
         return durableIndex;
     }
@@ -38,17 +38,17 @@ final class Durability {
         return pending.size();
     }
 
-    /** Tick since which the oldest unreported write waits, or {@code now} if none does. */
+    /** Returns the tick at which the oldest pending write was issued, or {@code now} if there is none. */
     long waitingSince(long now) {
         return pending.isEmpty() ? now : pending.peekFirst().since;
     }
 
-    /** A write was issued; {@code lastIndex} is the last index of the log with it. */
+    /** Records an issued write. {@code lastIndex} is the last index of the log after that write. */
     void issued(long sequence, long lastIndex, long now) {
         pending.addLast(new Pending(sequence, lastIndex, now));
     }
 
-    /** The suffix from an index on was cut: what earlier writes put there no longer counts. */
+    /** Records a truncation, so that earlier writes at or after the index no longer count as durable. */
     void truncated(long from) {
         durableIndex = Math.min(durableIndex, from - 1);
         for (Pending each : pending) {
@@ -56,13 +56,13 @@ final class Durability {
         }
     }
 
-    /** A snapshot has taken the place of the whole log. */
+    /** Records that a snapshot ending at the index has replaced the whole log. */
     void replaced(long index) {
         truncated(index + 1);
         durableIndex = index;
     }
 
-    /** All writes up to a number are durable. */
+    /** Records that all writes up to the sequence number are durable. */
     void persisted(long sequence) {
         while (!pending.isEmpty() && pending.peekFirst().sequence <= sequence) {
             durableIndex = Math.max(durableIndex, pending.removeFirst().lastIndex);

@@ -25,7 +25,7 @@ public sealed interface Effect
     /**
      * Passes a message to the transport now. The message may be lost, duplicated or delayed.
      *
-     * @param message what to send
+     * @param message the message to send
      */
     record Send(Message message) implements Effect {}
 
@@ -33,7 +33,7 @@ public sealed interface Effect
      * Applies entries that are committed and locally durable. The driver applies them in order and then reports
      * {@link Input.Applied}.
      *
-     * @param entries consecutive, each index exactly once between two restarts
+     * @param entries consecutive entries; each index is delivered exactly once between two restarts
      */
     record Apply(List<Entry> entries) implements Effect {
         /** Copies the list. */
@@ -46,7 +46,7 @@ public sealed interface Effect
      * Reads old entries from the log, because the core keeps only the newest in memory. The driver replies with
      * {@link Input.Fetched}.
      *
-     * @param reader who needs them: 0 for the state machine, otherwise the node key of a follower
+     * @param reader the node key of the follower that needs the entries, or 0 for the local state machine
      * @param from first index
      * @param to last index, inclusive
      * @param maxBytes stop after this many bytes, but return at least one entry
@@ -57,7 +57,7 @@ public sealed interface Effect
      * Fetches a snapshot from another node. The driver verifies it, makes it durable and reports
      * {@link Input.SnapshotFetched}. The effect is repeated until then; a fetch in progress continues.
      *
-     * @param from node key of the node that has offered it
+     * @param from the key of the node that offered the snapshot
      * @param mark last entry and membership of the snapshot
      */
     record FetchSnapshot(long from, SnapshotMark mark) implements Effect {}

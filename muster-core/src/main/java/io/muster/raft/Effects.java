@@ -52,7 +52,7 @@ public final class Effects {
         return out.subList(halted ? 0 : before, out.size());
     }
 
-    /** How many messages wait for storage. */
+    /** Returns how many messages wait for storage. */
     int held() {
         return held.size();
     }
@@ -62,12 +62,12 @@ public final class Effects {
         return issued;
     }
 
-    /** Number of the newest write that is known to be durable. */
+    /** Returns the number of the newest write that is known to be durable. */
     long persisted() {
         return persisted;
     }
 
-    /** The number that the next write must carry. */
+    /** Returns the sequence number for the next write. */
     long nextSequence() {
         return issued + 1;
     }
@@ -141,7 +141,7 @@ public final class Effects {
         held.clear();
     }
 
-    /** Drops everything of this step and reports the broken invariant. */
+    /** Discards all pending effects and reports the violated invariant. */
     void halt(String reason) {
         out.clear();
         held.clear();

@@ -9,7 +9,8 @@ package io.muster.raft;
  * @param jitterTicks maximum random delay added to the election timeout, drawn again for each round
  * @param patience factor by which this node waits longer than others before it campaigns, so that it leads only if no
  *     other node does; 0 if it never campaigns on its own
- * @param bindingTicks how long a voter withholds its vote after a binding heartbeat; the same duration on all members
+ * @param bindingTicks how long a voter withholds its vote after a binding heartbeat, which is one that supports a
+ *     leader lease; the same duration on all members
  * @param leaseTicks how long a leader relies on a binding heartbeat after sending it, 0 to disable leases; less than
  *     {@code bindingTicks} by the possible clock drift
  */

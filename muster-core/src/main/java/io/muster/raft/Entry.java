@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * One entry of the replicated log.
  *
- * @param index position, from 1
+ * @param index the position in the log, starting at 1
  * @param term term of the leader that created it, from 1
  * @param kind the type of the entry
  * @param payload the content of the entry

@@ -6,10 +6,10 @@ import java.util.List;
 final class Follower implements RoleState {
     private final ReplicaState state;
     private long deadline;
-    // highest index received in this term and found equal to the leader's log (S9)
+    // The highest index received in this term that is known to match the leader's log (invariant S9).
     private long verified;
 
-    /** Waits for a leader for a whole timeout. */
+    /** Creates a follower that waits a full election timeout for a leader. */
     Follower(ReplicaState state) {
         this(state, state.drawElectionTicks());
     }
@@ -53,7 +53,7 @@ final class Follower implements RoleState {
         return deadline;
     }
 
-    /** A vote was granted: give the candidate time to win. */
+    /** Restarts the election timer after a vote was granted, to give the candidate time to win. */
     void granted() {
         deadline = state.now() + state.drawElectionTicks();
     }
@@ -90,7 +90,8 @@ final class Follower implements RoleState {
         long match = prev.index() + message.entries().size();
         verified = Math.max(verified, match);
         state.commitTo(Math.min(message.commit(), verified));
-        // conservative: also a repeated or empty request waits for all writes so far (yugabyte issue 32875)
+        // To be safe, the reply to a repeated or empty request also waits for all writes so far (YugabyteDB issue
+        // 32875).
         state.effects.sendWhenDurable(reply(message, true, match, EntryId.ZERO), state.effects.issued());
         return this;
     }

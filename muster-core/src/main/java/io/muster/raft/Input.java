@@ -5,35 +5,26 @@ import java.util.List;
 /** An event that the driver passes to a replica. */
 public sealed interface Input {
     /**
-     * Time has passed. All deadlines of the core are in ticks.
+     * Advances the replica's clock. All deadlines of the core are in ticks.
      *
-     * @param now number of the current tick, never falling
+     * @param now the current tick, which never decreases
      */
     record Tick(long now) implements Input {}
 
-    /**
-     * A message arrived from a checked connection.
-     *
-     * @param message addressed to this replica
-     */
+    /** Delivers a message whose sender the transport has verified. */
     record Received(Message message) implements Input {}
 
-    /**
-     * Callers want entries appended, in this order.
-     *
-     * @param proposals at least one
-     */
+    /** Requests that one or more entries be appended, in list order. */
     record Proposed(List<Proposal> proposals) implements Input {
-        /** Copies the list. */
         public Proposed {
             proposals = List.copyOf(proposals);
         }
     }
 
     /**
-     * A caller requests a linearizable read.
+     * Requests a linearizable read.
      *
-     * @param read id, never used again, not even for a retry (etcd issue 20418)
+     * @param read the id of the read, which is never reused, not even for a retry (etcd issue 20418)
      * @param lease whether the read may be served from a lease; if so, the leader starts to maintain one
      */
     record ReadAsked(long read, boolean lease) implements Input {
@@ -50,7 +41,6 @@ public sealed interface Input {
      * @param changes at most one change per node
      */
     record MembershipAsked(long request, List<Membership.Change> changes) implements Input {
-        /** Copies the list. */
         public MembershipAsked {
             changes = List.copyOf(changes);
         }
@@ -65,61 +55,44 @@ public sealed interface Input {
     record TransferAsked(long request, long target) implements Input {}
 
     /**
-     * All {@link Write} effects with a sequence up to this one are on stable storage. May arrive late, merged or out of
-     * order; never early.
-     *
-     * @param sequence highest durable write
+     * Reports that all {@link Write} effects up to the sequence number are durable. Reports may be late, merged or out
+     * of order, but never early.
      */
     record Persisted(long sequence) implements Input {}
 
     /**
-     * Answer to {@link Effect.Fetch}.
+     * Delivers the entries requested by {@link Effect.Fetch}.
      *
      * @param reader copied from the request
-     * @param entries consecutive from the requested index, as many as fit, at least one
+     * @param entries consecutive entries from the requested index: as many as fit the byte limit, but at least one
      */
     record Fetched(long reader, List<Entry> entries) implements Input {
-        /** Copies the list. */
         public Fetched {
             entries = List.copyOf(entries);
         }
     }
 
-    /**
-     * The state machine has applied everything up to here.
-     *
-     * @param index last applied index
-     */
+    /** Reports that the state machine has applied all entries up to the index. */
     record Applied(long index) implements Input {}
 
     /**
-     * A local snapshot is durable, including its directory entry.
+     * Reports that a local snapshot is durable, including its directory entry.
      *
      * @param mark identifies the snapshot; its last entry has been applied locally
      * @param retain how many entries before its end stay in the log, for followers that are a little behind
      */
     record SnapshotTaken(SnapshotMark mark, long retain) implements Input {}
 
-    /**
-     * Answer to {@link Effect.FetchSnapshot}: a snapshot of another node is durable here, checked from end to end.
-     *
-     * @param mark identifies the snapshot
-     */
+    /** Reports that the snapshot requested by {@link Effect.FetchSnapshot} is verified and locally durable. */
     record SnapshotFetched(SnapshotMark mark) implements Input {}
 
     /**
-     * The connection to a peer broke. If that peer led, this is evidence: an election is prepared at once instead of
-     * waiting for the timeout, and pre-vote keeps a false alarm harmless.
-     *
-     * @param peer node key
+     * Reports that the connection to a peer broke. If the peer was the leader, the replica campaigns without waiting
+     * for the election timeout. The pre-vote makes a false alarm harmless.
      */
     record PeerUnreachable(long peer) implements Input {}
 
-    /**
-     * A connection to a peer was made.
-     *
-     * @param peer node key
-     */
+    /** Reports that a connection to a peer was established. */
     record PeerReachable(long peer) implements Input {}
 
     /**

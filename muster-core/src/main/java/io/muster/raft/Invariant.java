@@ -11,7 +11,7 @@ public final class Invariant {
      *
      * @param holds the condition
      * @param name id of the invariant, such as {@code S8}
-     * @param facts what was found, evaluated only on failure
+     * @param facts describes the observed values; evaluated only on failure
      * @throws InvariantViolation if it does not hold
      */
     public static void check(boolean holds, String name, Supplier<String> facts) {

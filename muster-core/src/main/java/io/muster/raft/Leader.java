@@ -29,7 +29,7 @@ final class Leader implements RoleState {
     private long beatAt;
     // Tick at which the leader steps down without further quorum contact. Recomputed when the voters change.
     private long stepDownAt;
-    // commit index of the last heartbeat to all, answered or not
+    // The commit index sent in the most recent heartbeat broadcast.
     private long toldCommit;
 
     private Leader(ReplicaState state) {
@@ -42,7 +42,7 @@ final class Leader implements RoleState {
         state.quiescentUntil = ReplicaState.NEVER;
     }
 
-    /** Takes over: a no-op of the new term makes everything before it committable. */
+    /** Starts a leadership by appending a no-op entry of the new term, which allows earlier entries to commit. */
     static Leader elected(ReplicaState state) {
         Leader leader = new Leader(state);
         state.leader = state.config.self();
@@ -383,7 +383,7 @@ final class Leader implements RoleState {
             answer(reads.takeConfirmed(Long.MAX_VALUE));
             return;
         }
-        // the round starts now, after the reads came, and its number is never used again (RD2)
+        // The confirming round must start after the reads arrived, and its number is never reused (RD2).
         beat();
         for (ReadRounds.Waiting each : asked) {
             reads.add(new ReadRounds.Waiting(each.reader(), each.read(), state.commit(), round));

@@ -13,12 +13,12 @@ import java.util.Deque;
  * bound permanently because that would delay the election of a successor.
  */
 final class LeaderLease {
-    /** The first round of a tick. */
+    /** The first heartbeat round sent in a tick. */
     private record Round(long number, long tick) {}
 
     private final int leaseTicks;
     private final int patienceTicks;
-    /** Binding rounds that no majority has answered yet and that could still make a lease. */
+    /** The heartbeat rounds that would extend the lease, but that no majority has answered yet. */
     private final Deque<Round> underway = new ArrayDeque<>();
 
     private long wantedUntil = ReplicaState.NEVER;
@@ -30,12 +30,12 @@ final class LeaderLease {
         patienceTicks = timing.electionTicks();
     }
 
-    /** Records a lease read, which makes heartbeats binding for an election timeout. */
+    /** Records a lease read. For one election timeout, heartbeats then ask voters to withhold their votes. */
     void want(long now) {
         wantedUntil = now + patienceTicks;
     }
 
-    /** Records the start of a heartbeat round and returns whether it is binding. */
+    /** Records the start of a heartbeat round and returns whether it asks voters to withhold their votes. */
     boolean begins(long round, long now) {
         if (givenUp || leaseTicks == 0 || now >= wantedUntil) {
             // A reply to a later round does not prove that the voter received the binding ones.
@@ -51,7 +51,7 @@ final class LeaderLease {
         return true;
     }
 
-    /** A majority has answered this round or a later one. */
+    /** Extends the lease after a majority has answered the given heartbeat round or a later one. */
     void confirmed(long round) {
         while (!underway.isEmpty() && underway.peekFirst().number <= round) {
             end = underway.removeFirst().tick + leaseTicks;

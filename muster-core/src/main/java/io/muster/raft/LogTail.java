@@ -9,7 +9,7 @@ import java.util.List;
 final class LogTail {
     private final TermRuns terms;
     private final long bytesMax;
-    // ring of the entries (last - size, last]
+    // A ring buffer of the newest {@code size} entries.
     private Entry[] ring = new Entry[64];
     private int head;
     private int size;
@@ -20,7 +20,7 @@ final class LogTail {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether this entry is in the log, or its base. */
+    /** Returns whether the entry is in the log or is the last compacted entry. */
     boolean holds(EntryId entry) {
         return terms.holds(entry);
     }
@@ -76,7 +76,7 @@ final class LogTail {
         terms.startAt(base);
     }
 
-    /** Forgets the oldest entries while too many bytes are held, but none above {@code durable}. */
+    /** Evicts the oldest entries from memory while the byte limit is exceeded, but none above {@code durable}. */
     void trim(long durable) {
         while (bytes > bytesMax && size > 0 && firstInMemory() <= durable) {
             dropFirst();
@@ -91,9 +91,9 @@ final class LogTail {
     }
 
     /**
-     * Entries from {@code from} to {@code to}, at least one and then as many as fit.
+     * Returns the entries from {@code from} to {@code to} that fit the byte limit, but at least one.
      *
-     * @return empty if the first one is not in memory
+     * @return the entries, or an empty list if the first one is not in memory
      */
     List<Entry> slice(long from, long to, long maxBytes) {
         if (from < firstInMemory() || from > lastIndex()) {
@@ -135,7 +135,7 @@ final class LogTail {
         head = 0;
     }
 
-    @SuppressWarnings("NullAway") // a free slot of the ring holds null; slots in use never do
+    @SuppressWarnings("NullAway") // Only free slots of the ring hold null.
     private void clear(int at) {
         ring[at] = null;
     }

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 public final class Membership {
     /** The maximum number of members, including learners. */
     public static final int MEMBERS_MAX = 199;
-    /** Longest description of a member in bytes. */
+    /** The maximum size of a member's metadata, in bytes. */
     public static final int ABOUT_MAX = 1024;
 
     /** The role of a node once any change in progress has completed. */
     public enum Standing {
         /** Not a member, or being removed. */
         GONE(0),
-        /** It receives the log and does not vote. */
+        /** Receives the log but does not vote. */
         LEARNER(1),
-        /** It votes. */
+        /** Receives the log and votes. */
         VOTER(2);
 
         private final int code;
@@ -267,7 +267,7 @@ public final class Membership {
         return members.hashCode();
     }
 
-    /** Voters, then learners. */
+    /** Returns a description that lists the voters and then the learners. */
     @Override
     public String toString() {
         VoterSet learners = keys(members.stream().filter(each -> each.standing == Standing.LEARNER));

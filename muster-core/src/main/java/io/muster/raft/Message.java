@@ -41,7 +41,7 @@ public sealed interface Message {
      * @param request id that the reply echoes, never reused by this leader
      * @param prev entry right before the first one
      * @param commit commit index of the leader
-     * @param entries consecutive from {@code prev.index() + 1}
+     * @param entries consecutive entries, starting at {@code prev.index() + 1}
      */
     record Append(
             int group, long from, long to, long term, long request, EntryId prev, long commit, List<Entry> entries)

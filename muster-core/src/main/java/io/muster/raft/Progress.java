@@ -20,11 +20,12 @@ final class Progress {
     private long next;
     private boolean probing = true;
     private boolean probeSent;
-    // Id of the newest request when match was last confirmed. Later requests must find those entries present.
+    // The id of the newest request when {@code match} was last confirmed. If the follower rejects a later request at or
+    // below {@code match}, it has lost entries.
     private long confirmedAt;
     // Id of the newest request when the follower was last found to have lost entries.
     private long lostAt;
-    // match at the latest answer to a heartbeat
+    // The match index at the time of the latest heartbeat reply.
     private long matchAtBeat = -1;
     // Last index of the first snapshot offered, or 0 once the follower has caught up.
     private long offered;
@@ -32,11 +33,11 @@ final class Progress {
     private int kept;
     // The follower's smallest lag so far, in entries.
     private long least = Long.MAX_VALUE;
-    /** A read of old entries for this follower is under way. */
+    /** Whether old entries are being read from storage for this follower. */
     boolean fetching;
-    /** Tick of the last message of this term. */
+    /** The tick at which the follower's last message of this term arrived. */
     long contact;
-    /** Highest confirmation round that it has answered. */
+    /** The highest heartbeat round that the follower has answered. */
     long ackedRound;
     /** The round in which the follower agreed to quiesce, or 0. */
     long quiescedRound;
@@ -148,14 +149,14 @@ final class Progress {
         return prevIndex > match && (!probing || prevIndex == next - 1);
     }
 
-    /** Whether the rejection of a request shows that entries are gone which this follower had acknowledged. */
+    /** Returns whether the rejection of a request shows that entries are gone which this follower had acknowledged. */
     boolean hasLost(long request, long prevIndex) {
         return prevIndex > 0 && prevIndex <= match && request > confirmedAt;
     }
 
     /**
-     * Whether an acknowledgement may predate a loss of the follower's data. One without a request id reports a
-     * snapshot, and so covers only committed entries.
+     * Returns whether an acknowledgement may predate a loss of the follower's data. An acknowledgement with request id
+     * 0 is never outdated: it reports a snapshot, which covers only committed entries.
      */
     boolean isOutdated(long request) {
         return request != 0 && request <= lostAt;
@@ -169,7 +170,7 @@ final class Progress {
         matchAtBeat = -1;
     }
 
-    /** Starts to look for the place where the logs agree, at an index. */
+    /** Starts probing at the given index for the last entry on which the two logs agree. */
     void probe(long from) {
         probing = true;
         probeSent = false;
@@ -184,7 +185,7 @@ final class Progress {
         probeSent = false;
     }
 
-    /** A heartbeat came back: whether nothing has been acknowledged since the one before. */
+    /** Records a heartbeat reply and returns whether the match index is unchanged since the previous reply. */
     boolean stalledSinceBeat() {
         boolean stalled = matchAtBeat == match;
         matchAtBeat = match;

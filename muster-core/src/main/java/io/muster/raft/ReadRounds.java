@@ -12,10 +12,10 @@ import java.util.List;
  */
 final class ReadRounds {
     /**
-     * A read that waits.
+     * A read that waits for confirmation of the leadership.
      *
      * @param reader node key of the asking follower, 0 for a local caller
-     * @param read id given by the asker
+     * @param read the id chosen by the requesting node
      * @param index commit index at arrival, meaningless while it waits for the first commit
      * @param round the round that confirms it
      */
@@ -28,12 +28,12 @@ final class ReadRounds {
         return confirmed.size() + early.size();
     }
 
-    /** A read that came before the first commit of the term. */
+    /** Queues a read that arrived before the first commit of the term. */
     void addEarly(long reader, long read) {
         early.add(new Waiting(reader, read, 0, 0));
     }
 
-    /** The reads that came too early; they can be started now. */
+    /** Removes and returns the reads that arrived before the first commit of the term. */
     List<Waiting> takeEarly() {
         List<Waiting> taken = List.copyOf(early);
         early.clear();
@@ -44,7 +44,7 @@ final class ReadRounds {
         confirmed.addLast(waiting);
     }
 
-    /** The reads whose round, or a later one, a majority has answered. */
+    /** Removes and returns the reads that are confirmed once a majority has answered the given heartbeat round. */
     List<Waiting> takeConfirmed(long round) {
         List<Waiting> taken = new ArrayList<>();
         while (!confirmed.isEmpty() && confirmed.peekFirst().round <= round) {

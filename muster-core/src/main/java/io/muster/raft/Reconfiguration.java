@@ -43,7 +43,7 @@ final class Reconfiguration {
         return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(settled, state.leaderCommit)));
     }
 
-    /** Why a change cannot begin now; null if it can. */
+    /** Returns why a change cannot begin now; null if it can. */
     @Nullable
     Refusal refusal(List<Membership.Change> changes) {
         long latest = state.configurations.latestIndex();
@@ -74,12 +74,12 @@ final class Reconfiguration {
         }
     }
 
-    /** The entry that a change begins with. */
+    /** Returns the configuration entry that starts a membership change. */
     Entry begin(List<Membership.Change> changes) {
         return entry(state.members().with(changes));
     }
 
-    /** The entry that ends a change, as soon as its joint configuration is committed; null if there is none to end. */
+    /** Returns the entry that ends joint consensus, or null unless the newest configuration is joint and committed. */
     @Nullable
     Entry end() {
         boolean due = state.electorate().joint() && state.configurations.latestIndex() <= state.commit();

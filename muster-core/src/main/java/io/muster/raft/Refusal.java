@@ -49,7 +49,7 @@ public sealed interface Refusal {
     /**
      * A node cannot become a voter until it has caught up with the log.
      *
-     * @param member its key
+     * @param member the key of the node
      * @param held last index that it is known to hold
      * @param needed index that it must hold
      */
@@ -65,7 +65,7 @@ public sealed interface Refusal {
     /**
      * This replica has halted.
      *
-     * @param reason what happened
+     * @param reason the reason for the halt
      */
     record Halted(String reason) implements Refusal {}
 }

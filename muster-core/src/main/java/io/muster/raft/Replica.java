@@ -20,10 +20,8 @@ public final class Replica {
     }
 
     /**
-     * Makes a replica on a node with very many groups.
+     * Creates a replica whose elections are staggered with those of the other groups on its node.
      *
-     * @param config the fixed settings
-     * @param restored what was found on stable storage
      * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at
      *     once; it also lengthens the election timeout, because such a node answers late
      */
@@ -33,10 +31,10 @@ public final class Replica {
     }
 
     /**
-     * Handles one input. A broken invariant ends in {@link Effect.Halt}; afterwards nothing is answered any more.
+     * Handles one input. A violated invariant produces {@link Effect.Halt}, after which the replica refuses all
+     * requests and ignores all messages.
      *
-     * @param input what happened
-     * @param effects where to put what is to be done; the same instance in each call
+     * @param effects receives the resulting effects; must be the same instance in each call
      */
     public void step(Input input, Effects effects) {
         state.bind(effects);
@@ -181,7 +179,8 @@ public final class Replica {
     }
 
     /**
-     * A pre-vote reply may carry an earlier term, since granting it changes no state. It is matched by round instead.
+     * Returns whether the message is a pre-vote reply. Such a reply may carry an earlier term, because granting a
+     * pre-vote changes no state, so it is matched by round instead.
      */
     private static boolean preVoteReply(Message message) {
         return message instanceof Message.VoteReply reply && reply.pre();
@@ -206,7 +205,7 @@ public final class Replica {
     }
 
     private void answerRead(Message.ReadIndexReply reply) {
-        // the term was checked against our own before we got here (RD5)
+        // The caller has already checked the term of the reply (RD5).
         if (reply.granted()) {
             state.effects.add(new Effect.AnswerRead(reply.read(), reply.index()));
         } else {
@@ -261,8 +260,8 @@ public final class Replica {
     }
 
     /**
-     * Pre-vote and vote (thesis, sections 3.6.1, 4.2.3 and 9.6). A node that hears a live leader refuses both, and
-     * then a request does not even raise its term; a pre-vote changes nothing here in any case (E1).
+     * Answers a vote or pre-vote request (Raft thesis, sections 3.6.1, 4.2.3 and 9.6). A node in contact with a leader
+     * refuses both and keeps its term. A pre-vote never changes the term or the vote (invariant E1).
      */
     private void answer(Message.Vote vote) {
         boolean upToDate = vote.last().atLeastAsUpToDateAs(state.log.last());
@@ -272,7 +271,7 @@ public final class Replica {
             part.onDisturbed(vote.from());
         }
         if (vote.pre()) {
-            // the election would be for vote.term + 1, which must be above our own term (E2)
+            // The election would be for vote.term + 1, which must be above this node's term (E2).
             reply(vote, vote.term() >= state.term() && !led && !state.withholdsVotes() && upToDate);
             return;
         }

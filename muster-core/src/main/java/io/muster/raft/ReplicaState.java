@@ -48,7 +48,7 @@ final class ReplicaState {
     long quiescentUntil = NEVER;
     /** No vote is granted before this tick, in any term, because a leader's lease depends on it. */
     private long withheldUntil = NEVER;
-    /** Highest commit index told by a leader of this term. */
+    /** The highest commit index announced by the leader of this term. */
     long leaderCommit;
     /** Highest commit index announced by any leader since this replica started. */
     long heardCommit;
@@ -109,7 +109,7 @@ final class ReplicaState {
         return configurations.latest().electorate();
     }
 
-    /** Whether this replica has a vote. */
+    /** Returns whether this replica has a vote. */
     boolean votes() {
         return electorate().contains(config.self());
     }
@@ -129,7 +129,7 @@ final class ReplicaState {
                 && (votes() || configurations.at(commit).electorate().contains(config.self()));
     }
 
-    /** Whether this replica is the only voter. */
+    /** Returns whether this replica is the only voter. */
     boolean decidesAlone() {
         return electorate().isOnly(config.self());
     }
@@ -155,7 +155,10 @@ final class ReplicaState {
         return commit;
     }
 
-    /** Number of the write that made the current term and vote durable; later commit hints do not matter. */
+    /**
+     * Returns the sequence number of the write that stores the current term and vote, ignoring later writes that only
+     * update the commit hint.
+     */
     long termSequence() {
         return termSequence;
     }
@@ -167,7 +170,7 @@ final class ReplicaState {
         }
     }
 
-    /** When the commit index is to be saved. */
+    /** Returns the tick at which the commit index must next be saved. */
     long due() {
         return commit > savedCommit ? commitSavedAt + config.timing().electionTicks() / 3 : Long.MAX_VALUE;
     }
@@ -222,7 +225,7 @@ final class ReplicaState {
         return snapshot == null ? 0 : snapshot.last().index();
     }
 
-    /** The newest durable snapshot; there is one whenever the log does not begin at 1. */
+    /** Returns the newest durable snapshot; there is one whenever the log does not begin at 1. */
     SnapshotMark snapshot() {
         if (snapshot == null) {
             throw new InvariantViolation("S13", "the log starts after " + log.base() + " and there is no snapshot");
@@ -345,7 +348,10 @@ final class ReplicaState {
         return Math.min(commit, durability.durableIndex());
     }
 
-    /** A live leader was heard so recently that no election should disturb it (thesis, section 4.2.3). */
+    /**
+     * Returns whether the leader was heard from so recently that vote requests must be refused (Raft thesis, section
+     * 4.2.3).
+     */
     boolean leaderIsFresh() {
         return leader != 0 && (rests() || now - leaderContact < config.timing().electionTicks());
     }
@@ -355,7 +361,7 @@ final class ReplicaState {
         return now < quiescentUntil;
     }
 
-    /** Whether the node of a peer is out of contact, as far as is known. */
+    /** Returns whether the node of a peer is out of contact, as far as is known. */
     boolean absent(long peer) {
         return unreachable.contains(peer) || !speaking.contains(peer);
     }
@@ -371,7 +377,7 @@ final class ReplicaState {
         return now < withheldUntil;
     }
 
-    /** The first tick at which this replica may vote, for itself as well. */
+    /** Returns the first tick at which this replica may vote for any node, including itself. */
     long soonestVote() {
         return Math.max(now, withheldUntil);
     }
@@ -381,14 +387,17 @@ final class ReplicaState {
         return config.timing().electionTicks() + spreadTicks;
     }
 
-    /** How long a group is unused before it quiesces. The heartbeats of very many groups would overload a node. */
+    /**
+     * Returns the number of idle ticks after which the group quiesces. It is lower on a node with many groups, whose
+     * heartbeats would overload it.
+     */
     int idleTicks() {
         return spreadTicks > 0
                 ? config.timing().heartbeatTicks()
                 : config.timing().electionTicks();
     }
 
-    /** Length of the next wait for a leader, drawn anew for every round so that split votes do not repeat. */
+    /** Returns a random election timeout. Each round uses a new one, so that split votes do not repeat. */
     int drawElectionTicks() {
         int wait = config.timing().electionTicks() + random.upTo(config.timing().jitterTicks());
         return wait * Math.max(1, config.timing().patience()) + spreadTicks;

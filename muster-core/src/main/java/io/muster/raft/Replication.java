@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * quickly when logs diverge.
  */
 final class Replication {
-    /** A probe carries few bytes: it may be thrown away. */
+    /** The maximum size of a probing append, which is small because the follower may reject it. */
     private static final int PROBE_BYTES = 16 << 10;
 
     private final ReplicaState state;
@@ -72,7 +72,7 @@ final class Replication {
         }
     }
 
-    /** Sends what the window allows. */
+    /** Sends the follower as many entries as its flow-control window allows. */
     void send(Progress to) {
         long last = state.log.lastIndex();
         int bytes = to.probing()
@@ -121,7 +121,7 @@ final class Replication {
         to.sent(entries.getLast().index(), Entry.bytes(entries));
     }
 
-    /** Old entries have been read; they are sent only if they are still what this follower needs. */
+    /** Sends entries that were read back from storage, if the follower still needs them. */
     void fetched(Progress to, List<Entry> entries) {
         to.fetching = false;
         Entry first = entries.getFirst();
@@ -158,19 +158,19 @@ final class Replication {
     }
 
     /**
-     * The connection broke or was made: what was in flight is lost. A follower that never matched in this term is asked
-     * at the same place again, since going back to the start of the log would send all of it.
+     * Resumes probing after a disconnect or reconnect, which loses the messages in flight. A follower that has not
+     * matched in this term is probed at the same index again, to avoid sending it the whole log.
      */
     void restart(Progress peer) {
         peer.probe(peer.match() == 0 ? peer.next() : peer.match() + 1);
     }
 
-    /** A heartbeat came back; it tells whether something before it was lost on the way. */
+    /** Handles a heartbeat reply, and resends if the reply shows that an append or its acknowledgement was lost. */
     void beaten(Progress from, Message.HeartbeatReply reply) {
         if (from.probing()) {
             from.retryProbe();
             if (from.next() > state.log.lastIndex()) {
-                // nothing to probe with: a follower that was restarted would never learn what is committed
+                // There is no entry to probe with, but a restarted follower must still learn the commit index.
                 askAgain(from, state.log.lastIndex());
             }
         } else if (reply.verified() < reply.sent() && reply.sent() < from.next()) {
@@ -201,17 +201,20 @@ final class Replication {
         }
     }
 
-    /** Highest index that a majority of the voters holds durably, this leader counted with its own durable index. */
+    /**
+     * Returns the highest index that a majority of the voters holds durably, this leader counted with its own durable
+     * index.
+     */
     long durableOnMajority() {
         return reached(state.durability.durableIndex(), Progress::match);
     }
 
-    /** Highest confirmation round that a majority has answered; the leader itself always has. */
+    /** Returns the highest heartbeat round that a majority, including the leader, has answered. */
     long confirmedRound() {
         return reached(Long.MAX_VALUE, each -> each.ackedRound);
     }
 
-    /** Tick at which a majority, this leader included, was last heard together. */
+    /** Returns the latest tick since which a majority, including the leader, has been heard from. */
     long quorumContact() {
         return reached(state.now(), each -> each.contact);
     }
@@ -223,7 +226,7 @@ final class Replication {
                         voter == state.config.self() ? own : valueOf.applyAsLong(Objects.requireNonNull(peer(voter))));
     }
 
-    /** Whether a member can be reached, as far as is known. */
+    /** Returns whether a member can be reached, as far as is known. */
     boolean reaches(long member) {
         return state.unreachable.isEmpty() || !state.unreachable.contains(member);
     }

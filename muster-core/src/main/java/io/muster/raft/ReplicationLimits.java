@@ -3,14 +3,14 @@ package io.muster.raft;
 /**
  * Flow-control and size limits of a replica.
  *
- * @param appendBytes most bytes in one append message; a larger single entry still travels alone
- * @param inflightMessages most unacknowledged append messages to one follower
- * @param inflightBytes most unacknowledged bytes to one follower
- * @param uncommittedBytes most bytes that a leader accepts ahead of its commit index
- * @param applyBytes most bytes handed to the state machine and not yet applied
+ * @param appendBytes maximum size of an append message; a larger entry is sent in a message of its own
+ * @param inflightMessages maximum number of unacknowledged append messages per follower
+ * @param inflightBytes maximum unacknowledged bytes per follower
+ * @param uncommittedBytes maximum bytes that a leader accepts ahead of its commit index
+ * @param applyBytes maximum bytes passed to the state machine and not yet applied
  * @param tailBytes bytes of the newest entries that stay in memory; older ones are fetched
  * @param entryBytes largest payload of one entry
- * @param pendingReads most reads that wait for confirmation
+ * @param pendingReads maximum number of reads that wait for confirmation
  */
 public record ReplicationLimits(
         int appendBytes,
@@ -21,7 +21,7 @@ public record ReplicationLimits(
         long tailBytes,
         int entryBytes,
         int pendingReads) {
-    /** Defaults of the product. */
+    /** The default limits. */
     public static final ReplicationLimits DEFAULT =
             new ReplicationLimits(1 << 20, 256, 8L << 20, 64L << 20, 64L << 20, 64L << 20, 8 << 20, 10_000);
 

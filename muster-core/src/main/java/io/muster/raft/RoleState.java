@@ -12,7 +12,7 @@ sealed interface RoleState permits Follower, Candidate, Leader {
 
     RoleState onTick();
 
-    /** The first tick at which {@link #onTick} may do something, unless something else happens before. */
+    /** Returns the first tick at which {@link #onTick} has work, provided that no other input arrives earlier. */
     long due();
 
     RoleState onAppend(Message.Append message);
@@ -21,7 +21,7 @@ sealed interface RoleState permits Follower, Candidate, Leader {
 
     RoleState onSnapshotOffer(Message.SnapshotOffer message);
 
-    /** The leader of this term wants this replica to lead. */
+    /** Handles the leader's request that this replica campaign immediately. */
     RoleState onTimeoutNow(Message.TimeoutNow message);
 
     RoleState onAppendReply(Message.AppendReply message);
@@ -30,29 +30,29 @@ sealed interface RoleState permits Follower, Candidate, Leader {
 
     RoleState onVoteReply(Message.VoteReply message);
 
-    /** A follower wants a read index. */
+    /** Handles a follower's request for a read index. */
     RoleState onReadIndex(Message.ReadIndex message);
 
-    /** Callers want entries appended. */
+    /** Handles a request to append entries. */
     RoleState onProposed(List<Proposal> proposals);
 
-    /** A caller wants a read index; a lease of the leader may be good enough. */
+    /** Handles a local request for a read index. If {@code lease} is true, the leader's lease may confirm it. */
     RoleState onReadAsked(long read, boolean lease);
 
     RoleState onMembershipAsked(long request, List<Membership.Change> changes);
 
     RoleState onTransferAsked(long request, long target);
 
-    /** More writes are durable. */
+    /** Called when more writes have become durable. */
     RoleState onPersisted();
 
-    /** Old entries for a follower have been read. */
+    /** Handles old entries that were read from storage for a follower. */
     RoleState onFetched(long reader, List<Entry> entries);
 
-    /** A connection broke. */
+    /** Called when the connection to a peer breaks. */
     RoleState onUnreachable(long peer);
 
-    /** A connection was made. */
+    /** Called when a connection to a peer is established. */
     RoleState onReachable(long peer);
 
     /** Handles {@link Input.PeerSilent}. */

@@ -16,7 +16,7 @@ final class SplitMix {
         return z ^ (z >>> 31);
     }
 
-    /** Uniform in [0, bound]. */
+    /** Returns a uniformly distributed value from 0 to {@code bound}, inclusive. */
     int upTo(int bound) {
         return (int) Long.remainderUnsigned(next(), bound + 1L);
     }

@@ -42,7 +42,6 @@ public record Status(
         long successor,
         Backlog backlog,
         List<PeerStatus> peers) {
-    /** Copies the list. */
     public Status {
         peers = List.copyOf(peers);
     }
@@ -68,7 +67,7 @@ public record Status(
      * @param applying bytes that the state machine was given and has not reported as applied
      */
     public record Backlog(long uncommitted, int reads, int held, int writes, long applying) {
-        /** Nothing is under way. */
+        /** The empty backlog. */
         public static final Backlog NONE = new Backlog(0, 0, 0, 0, 0);
     }
 }

@@ -8,9 +8,8 @@ import java.util.Arrays;
  * The term of the base is known; earlier terms are not. Not thread-safe.
  */
 public final class TermRuns {
-    // starts[i] is the first index of run i, terms[i] its term; both rise strictly. Run 0 begins with the base, which
-    // is
-    // (0, 0) in a log that was never compacted: so there is always one, and no case is special.
+    // {@code starts[i]} is the first index of run {@code i} and {@code terms[i]} is its term; both increase strictly.
+    // Run 0 begins with the last compacted entry, or (0, 0) if there is none, so at least one run always exists.
     private long[] starts = new long[8];
     private long[] terms = new long[8];
     private int count = 1;

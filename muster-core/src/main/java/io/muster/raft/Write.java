@@ -25,7 +25,7 @@ public sealed interface Write extends Effect {
     /**
      * Adds entries at the end of the log.
      *
-     * @param entries consecutive, at least one
+     * @param entries one or more consecutive entries
      */
     record Append(int group, long sequence, List<Entry> entries) implements Write {
         /** Copies the list. */

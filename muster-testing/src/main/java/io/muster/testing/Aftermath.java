@@ -33,11 +33,11 @@ import java.util.stream.IntStream;
  * and its final state must be complete (O7, O10, S20, S22).
  */
 final class Aftermath {
-    /** Shortest time under load, in microseconds. */
+    /** The minimum time for which the load continues after the faults end, in microseconds. */
     private static final long CALM = 7_000_000;
     /** Time without load in which the cluster settles. */
     private static final long REST = 3_000_000;
-    /** Longest time that each kind of progress may take. */
+    /** The timeout of each liveness goal, in microseconds. */
     private static final long PATIENCE = 60_000_000;
     /** Timeout for replicating a whole log, which some configurations do one entry at a time. */
     private static final long CATCH_UP = 10 * PATIENCE;
@@ -46,7 +46,7 @@ final class Aftermath {
     /** Maximum open calls per caller and node: the current attempt, plus those abandoned during a pause. */
     private static final long CALLS_MAX = 4;
 
-    /** More than the largest command of any caller. */
+    /** An upper bound on the size of a caller's command, in bytes. */
     private static final long CALL_BYTES = 4 << 10;
 
     private final SimWorld world;
@@ -180,7 +180,7 @@ final class Aftermath {
 
     private NothingRetained retained() {
         long probes = fresh.stream().filter(probe -> !probe.reached()).count();
-        // the node is a caller as well: it opens sessions, and keeps the catalogue
+        // The node counts as one more caller, because it opens sessions and maintains the group catalogue.
         long calls = CALLS_MAX * (load.clients() + probes + 1);
         return new NothingRetained(calls, calls * CALL_BYTES);
     }

@@ -19,19 +19,19 @@ final class Ddmin<T> {
      * The result of a search.
      *
      * @param <T> type of the elements
-     * @param part what still fails; the whole list if that did not fail again
+     * @param part the smallest failing sublist found, or the whole list if the failure did not recur
      * @param tries number of test runs
-     * @param end why it ended there
+     * @param end the reason why the search ended
      */
     record Found<T>(List<T> part, int tries, End end) {}
 
     /** Why a search ended. */
     enum End {
-        /** Without any single element of the part the failure does not show. */
+        /** Removing any single element from the result makes the failure disappear. */
         MINIMAL,
         /** The budget was used up. */
         BUDGET,
-        /** Not even the whole list failed. */
+        /** The failure did not recur, even with the whole list. */
         NOT_REPEATED
     }
 
@@ -50,11 +50,10 @@ final class Ddmin<T> {
     /**
      * Searches for a minimal failing sublist.
      *
-     * @param <T> type of the elements, equal only to itself
-     * @param all fails, as far as the caller knows
-     * @param failing tells whether some of the elements fail, and then which of these have mattered
+     * @param <T> the type of the elements, which must be distinct
+     * @param all a list that is expected to fail
+     * @param failing tests a sublist; returns the elements that the failing run used, or empty if it passed
      * @param budget asked before each try; false ends the search
-     * @return a part that has failed
      */
     static <T> Found<T> search(List<T> all, Function<List<T>, Optional<List<T>>> failing, BooleanSupplier budget) {
         return new Ddmin<>(failing, budget).run(all);
@@ -64,7 +63,7 @@ final class Ddmin<T> {
         if (!fails(all)) {
             return new Found<>(List.copyOf(all), tries, spent ? End.BUDGET : End.NOT_REPEATED);
         }
-        // most failures need little of what happened, and many need nothing
+        // Try the empty list first, because many failures need no fault at all.
         fails(List.of());
         int chunk = (current.size() + 1) / 2;
         while (chunk > 0 && !spent && !current.isEmpty()) {
@@ -94,7 +93,7 @@ final class Ddmin<T> {
         return smaller;
     }
 
-    /** Tries a part that was not tried yet; takes it if it fails. */
+    /** Tests a sublist unless it was already tested. If it fails, makes it the current result and returns true. */
     private boolean fails(List<T> part) {
         if (!tried.add(part)) {
             return false;

@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Minimises the faults of a failed {@link MusterTest}, as {@link Minimiser} does for a randomized run. */
 final class FaultSearch {
-    /** Virtual time that a run may take beyond the failed one: it may wait for a fault that is left out. */
+    /**
+     * How much longer than the failed run a rerun may take, in virtual time. Without a limit it could wait forever for
+     * an omitted fault.
+     */
     private static final Duration OVERTIME = Duration.ofMinutes(2);
 
-    /** Real time in which a run that was given up may close its containers. */
+    /** The real time that an abandoned rerun is given to close its CDI containers. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /** A run that has failed as the test did: the numbers of its faults, and its report. */
+    /** A rerun that reproduced the failure, with the numbers of its faults and its report. */
     private record Repeated(List<Integer> faults, String report) {}
 
     private final Rerun test;
@@ -37,7 +40,7 @@ final class FaultSearch {
      * Prepares a search.
      *
      * @param clusters starts a cluster like that of the test
-     * @param whole the cluster on which it has failed, closed
+     * @param whole the closed cluster on which the test failed
      */
     FaultSearch(Rerun test, Function<Replay, Sim> clusters, Sim whole, Throwable failure) {
         this.test = test;
@@ -46,17 +49,20 @@ final class FaultSearch {
         this.symptom = symptomOf(failure);
     }
 
-    /** What makes two failures the same: the invariant, or else what was thrown and in which line of the test. */
+    /**
+     * Returns a key for comparing failures: the violated invariant, or else the exception and its lines in the test.
+     */
     private String symptomOf(Throwable failure) {
         Throwable what = failure instanceof SimFailure && failure.getCause() != null ? failure.getCause() : failure;
         if (what instanceof InvariantViolation violation) {
             return violation.name();
         }
-        // the text of an assertion tells what was found; that of an exception has ids and times, which faults change
+        // An assertion's message identifies the failure. Other messages contain ids and times that vary with the
+        // faults.
         String text = what instanceof AssertionError
                 ? what.toString()
                 : what.getClass().getName();
-        // without a report that it may quote
+        // Strip any simulation report that the message quotes.
         return text.replaceFirst("(?s)\nseed .*", "")
                 + Arrays.stream(what.getStackTrace()).filter(test::has).toList();
     }

@@ -47,9 +47,9 @@ public final class LongRun {
     /**
      * Runs the seeds. The table lists each failure with the command that reproduces it.
      *
-     * @param hours simulated hours, also parts of one
+     * @param hours the simulated hours to run, which may be fractional
      * @param from first seed
-     * @param table file that gets the table, now and then and at the end
+     * @param table the file to which the summary table is written periodically and at the end
      * @param threads how many seeds at a time
      * @return the table
      */
@@ -172,9 +172,10 @@ public final class LongRun {
     }
 
     /**
-     * Runs for some simulated hours and ends with 1 if anything failed.
+     * Runs seeds for a number of simulated hours and exits with status 1 if any seed failed.
      *
-     * @param arguments simulated hours, and perhaps first seed, file for the table, number of threads
+     * @param arguments the simulated hours and, optionally, the first seed, the file for the table and the number of
+     *     threads
      */
     public static void main(String[] arguments) {
         if (arguments.length < 1 || arguments.length > 4) {

@@ -14,13 +14,16 @@ import java.util.Optional;
  */
 public final class Minimiser {
     /**
-     * How much work a search may take.
+     * The limits of a minimisation.
      *
-     * @param runs most simulations
-     * @param time most real time, looked at before each of them
+     * @param runs the maximum number of simulations
+     * @param time the maximum real time, checked before each simulation
      */
     public record Budget(int runs, Duration time) {
-        /** A thousand runs, or as many seconds as {@code -Dmuster.sim.minimise} says: 60 if nothing, 0 for none. */
+        /**
+         * The default budget of 1,000 runs and 60 seconds. {@code -Dmuster.sim.minimise} sets the seconds; 0 disables
+         * minimisation.
+         */
         public static final Budget DEFAULT =
                 new Budget(1_000, Duration.ofSeconds(Integer.getInteger("muster.sim.minimise", 60)));
     }
@@ -28,10 +31,10 @@ public final class Minimiser {
     /**
      * The result of a minimisation.
      *
-     * @param replay the small run
-     * @param faults all faults of the small run
-     * @param before how many faults the whole run had
-     * @param failure how the small run fails, and the report of both runs
+     * @param replay the minimised run
+     * @param faults the faults of the minimised run
+     * @param before the number of faults in the original run
+     * @param failure the failure of the minimised run, with a report on both runs
      */
     public record Minimised(Replay replay, List<Fault> faults, int before, SimFailure failure) {}
 
@@ -53,13 +56,7 @@ public final class Minimiser {
         this.best = whole;
     }
 
-    /**
-     * Makes a failing run small.
-     *
-     * @param replay what fails
-     * @param budget how much work that may take
-     * @return the smallest part that was found to break the same invariant; empty if nothing fails
-     */
+    /** Returns the smallest reduction of a run found to violate the same invariant, or empty if the run passes. */
     public static Optional<Minimised> minimise(Replay replay, Budget budget) {
         SwarmRun whole = SwarmRun.attempt(replay);
         return whole.failed().isEmpty() ? Optional.empty() : Optional.of(new Minimiser(whole, budget).search());
@@ -100,7 +97,7 @@ public final class Minimiser {
         return faults.stream().map(Fault::number).toList();
     }
 
-    /** The best run so far; faults that it would have met later than it failed are left out. */
+    /** Returns the smallest failing run so far, restricted to the faults injected before its failure. */
     private Replay exactly() {
         return best.replay().only(numbers(best.faults()));
     }
@@ -109,7 +106,7 @@ public final class Minimiser {
         return runs < budget.runs && System.nanoTime() - started < budget.time.toNanos();
     }
 
-    /** Whether a part breaks the same invariant; if so it is the best from now on. */
+    /** Runs a reduced replay. If it violates the same invariant, keeps it as the best result and returns true. */
     private boolean fails(Replay part) {
         if (!mayContinue()) {
             return false;

@@ -113,22 +113,13 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return text.toString();
     }
 
-    /**
-     * One line that repeats this run, for a shell in the root of the repository.
-     *
-     * @return the command
-     */
+    /** Returns the shell command that repeats this run from the root of the repository. */
     public String command() {
         return "mvn -q -pl muster-testing -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false "
                 + properties();
     }
 
-    /**
-     * Reads what {@link #properties} or {@link #command} has written.
-     *
-     * @param text a command line
-     * @return the run that it means
-     */
+    /** Parses the output of {@link #properties} or {@link #command}. */
     public static Replay of(String text) {
         Replay read = null;
         for (String word : Arrays.asList(text.strip().split(" ", -1))) {

@@ -32,9 +32,9 @@ final class Rerun {
     }
 
     /**
-     * Runs it again, on new instances of its classes: what the last run has left in their fields could fail this one.
+     * Reruns the test on new instances of its classes, so that field values of the previous run cannot affect it.
      *
-     * @return the first failure, null if it has passed
+     * @return the first failure, or null if the test passed
      */
     @Nullable
     Throwable runOn(Sim sim) {

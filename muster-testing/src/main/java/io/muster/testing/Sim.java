@@ -401,7 +401,7 @@ public final class Sim implements AutoCloseable {
         }
     }
 
-    /** The end of a test that has passed: entries that are still on their way to followers are compared as well. */
+    /** Completes a passed test by replicating and comparing the entries that are still in flight. */
     void finish() {
         advance(LAST_ENTRIES);
         check();
@@ -416,12 +416,12 @@ public final class Sim implements AutoCloseable {
         return replay;
     }
 
-    /** What was done to the cluster so far. */
+    /** Returns the faults injected so far. */
     List<Fault> faults() {
         return schedule.fired();
     }
 
-    /** Fails if replicas have differed, also if the call that showed it has swallowed its failure. */
+    /** Fails if the replicas have diverged, even if the call that detected it swallowed the failure. */
     void check() {
         InvariantViolation found = witness.disagreement();
         if (found != null) {

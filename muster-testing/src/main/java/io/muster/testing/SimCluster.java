@@ -74,9 +74,9 @@ public final class SimCluster {
     }
 
     /**
-     * A new caller, without waiting for a leader that all follow.
+     * Returns a new caller that has completed one write, without waiting for all nodes to follow one leader.
      *
-     * @param node where its first write is made
+     * @param node the node that receives the first write
      * @return the caller
      */
     public Caller callerAt(SimNode node) {
@@ -116,7 +116,7 @@ public final class SimCluster {
     }
 
     /**
-     * Waits until one node leads and all that run follow it.
+     * Waits until all running nodes follow the same leader.
      *
      * @return the leader
      */
@@ -157,10 +157,10 @@ public final class SimCluster {
     }
 
     /**
-     * Sends a call again until it is acknowledged: what was forwarded to a leader that is gone is never answered.
+     * Resends a write until it is acknowledged, because a write forwarded to a failed leader is never answered.
      *
-     * @param write sent once already
-     * @param node where to send it again
+     * @param write a write that has already been sent
+     * @param node the node that receives the retries
      */
     public void insist(Caller.Write write, SimNode node) {
         for (int i = 0; i < 40 && !write.acknowledged(); i++) {
@@ -177,7 +177,7 @@ public final class SimCluster {
         await(node.name() + " to lead", 20_000, node::leads);
     }
 
-    /** Waits until all that run hold and have applied the same log; checks states, and what the callers saw. */
+    /** Waits until all running nodes have applied the same log, then checks their states and the callers' history. */
     public void converge() {
         await("equal logs", 20_000, () -> new LogsConverge(
                         List.of(up().stream().map(node -> node.view(0)).toList()))
@@ -234,19 +234,19 @@ public final class SimCluster {
     }
 
     /**
-     * Lets only one node ask for votes, until filters are cleared.
+     * Drops the vote requests of all nodes but one, until the network filters are cleared.
      *
-     * @param candidate who may win
+     * @param candidate the only node that can be elected
      */
     public void onlyCandidate(SimNode candidate) {
         drop(message -> message instanceof Message.Vote && message.from() != candidate.key());
     }
 
     /**
-     * Number of the node with a key.
+     * Returns the number of the node with the given key.
      *
-     * @param key as messages name it
-     * @return from 1
+     * @param key the node key, as used in Raft messages
+     * @return the node number, starting at 1
      */
     public int number(long key) {
         return world.nodes().stream()
@@ -257,11 +257,7 @@ public final class SimCluster {
                 + 1;
     }
 
-    /**
-     * Highest term of all nodes that run.
-     *
-     * @return the term
-     */
+    /** Returns the highest term among the running nodes. */
     public long term() {
         return world.nodes().stream()
                 .filter(SimNode::running)
@@ -280,7 +276,7 @@ public final class SimCluster {
     }
 
     /**
-     * Writes down what callers do; a script may add calls of its own, with the verbs of {@link Models#keyValue}.
+     * Returns the recorder of the callers' history. A scenario may add its own {@link Models#keyValue} operations.
      *
      * @return the recorder of all callers
      */

@@ -90,7 +90,7 @@ final class SimExtension
     }
 
     private static Rerun rerun(ExtensionContext context) {
-        // JUnit calls the methods after a test also if it never got to beforeEach
+        // JUnit runs the @AfterEach methods even if beforeEach was never called.
         return Objects.requireNonNullElse(context.getStore(HERE).get(Rerun.class, Rerun.class), new Rerun(context));
     }
 

@@ -30,11 +30,11 @@ public final class SwarmRun {
     private static final long LATEST_START = 5_000_000;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 150);
 
-    /** How many of the clusters with more than two nodes change their members. */
+    /** The percentage of clusters with more than two nodes that undergo membership changes. */
     private static final int CHURN_PERCENT = 65;
-    /** One of so many clusters with more than two nodes has a witness. */
+    /** One in this many clusters with more than two nodes has a witness. */
     private static final int WITNESS_ONE_IN = 6;
-    /** In one of so many clusters that keep their members groups are created and deleted. */
+    /** One in this many clusters without membership changes creates and deletes groups during the run. */
     private static final int TENANTS_ONE_IN = 4;
 
     private static final long TENANTS_SALT = 0x7e4a_2715_0d1eL;
@@ -44,10 +44,10 @@ public final class SwarmRun {
      *
      * @param seed its seed
      * @param hash hash over all events
-     * @param simulatedMicros how long it was
+     * @param simulatedMicros the simulated duration
      * @param events how many events there were
      * @param checks how many checks ran
-     * @param counts what happened how often
+     * @param counts the number of events of each kind
      */
     public record Result(long seed, long hash, long simulatedMicros, long events, long checks, Counts counts) {}
 
@@ -83,12 +83,12 @@ public final class SwarmRun {
         SplittableRandom apart = new SplittableRandom(Long.rotateLeft(replay.seed(), 32) ^ TENANTS_SALT);
         boolean comeAndGo = churn == null && apart.nextInt(TENANTS_ONE_IN) == 0;
         tenants = comeAndGo ? new Tenants(world, schedule, apart) : null;
-        // before the callers: its randomness must not depend on how many of them there are
+        // Create the faults before the callers, so that their randomness does not depend on the number of callers.
         swarm = new Swarm(world, schedule, !changes && options.witness() == 0);
         load = new Workload(world, oracles, replay.clients());
     }
 
-    /** Begins all nodes at once, or some of them late. */
+    /** Schedules the start of all nodes, at once or after random delays, and returns whether they start at once. */
     private boolean start(SplittableRandom random) {
         boolean atOnce = random.nextInt(4) > 0;
         for (SimNode node : world.nodes()) {
@@ -106,10 +106,8 @@ public final class SwarmRun {
     }
 
     /**
-     * Runs a seed.
+     * Runs the complete simulation of a seed.
      *
-     * @param seed any number
-     * @return what happened
      * @throws SimFailure if an invariant was broken or the cluster did not recover
      */
     public static Result run(long seed) {
@@ -117,10 +115,8 @@ public final class SwarmRun {
     }
 
     /**
-     * Runs a part of a seed.
+     * Runs a seed with the faults and callers that the replay selects.
      *
-     * @param replay which part
-     * @return what happened
      * @throws SimFailure if an invariant was broken or the cluster did not recover
      */
     public static Result run(Replay replay) {
@@ -209,11 +205,7 @@ public final class SwarmRun {
         return Objects.requireNonNull(broken, "the run did not fail");
     }
 
-    /**
-     * The report of what went wrong.
-     *
-     * @return to be thrown
-     */
+    /** Returns the failure of this run, with its full report. */
     SimFailure failure() {
         return new SimFailure(String.join("\n", headline(), "repeat with: " + replay.command(), details()), broken());
     }
@@ -224,11 +216,7 @@ public final class SwarmRun {
                 .named(what instanceof InvariantViolation ? String.valueOf(what.getMessage()) : what.toString());
     }
 
-    /**
-     * When it failed, and why.
-     *
-     * @return one line
-     */
+    /** Returns one line that gives the time and cause of the failure. */
     String headline() {
         return "seed " + replay.seed() + " failed after " + micros() / 1_000 + " simulated ms: "
                 + facts().lines().findFirst().orElse("");

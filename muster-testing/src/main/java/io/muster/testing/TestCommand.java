@@ -23,7 +23,7 @@ public final class TestCommand {
     public static String ofCaller() {
         String test = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.filter(frame -> isTest(frame.getClassName()))
-                        // the outermost one: that is what JUnit has called
+                        // JUnit called the outermost test frame.
                         .reduce((inner, outer) -> outer)
                         .map(TestCommand::selected)
                         .orElse(""));
@@ -46,9 +46,9 @@ public final class TestCommand {
 
     private static String selected(StackWalker.StackFrame frame) {
         String name = frame.getClassName().substring(frame.getClassName().lastIndexOf('.') + 1);
-        // which class has inherited the test is not on the stack
+        // The stack does not show which subclass inherited the test.
         String type = Modifier.isAbstract(frame.getDeclaringClass().getModifiers()) ? "*Test" : name;
-        // a lambda is called lambda$method$0
+        // The method of a lambda is named lambda$method$0.
         String[] method = frame.getMethodName().split("\\$", -1);
         return " '-Dtest=" + type + "#" + method[method.length > 1 ? 1 : 0] + "'";
     }

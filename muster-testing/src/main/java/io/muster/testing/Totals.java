@@ -35,7 +35,7 @@ final class Totals {
         return simulatedMicros / 1_000_000;
     }
 
-    /** Rows of a Markdown table, with what was injected and what came of it. */
+    /** Returns the totals and the event counts as rows of a Markdown table. */
     synchronized String rows() {
         StringBuilder text = new StringBuilder();
         row(text, "seeds", seeds);

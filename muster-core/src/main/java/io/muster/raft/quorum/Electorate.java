@@ -74,7 +74,7 @@ public final class Electorate {
         return voters.size() > 0 && missing(voters, others) > 0 && (!joint() || missing(outgoing, others) > 0);
     }
 
-    /** How many more of a set are needed for a majority. */
+    /** Returns how many more voters of the set must agree to form a majority. */
     private static int missing(VoterSet set, LongPredicate agrees) {
         int missing = set.majority();
         for (int i = 0; i < set.size(); i++) {

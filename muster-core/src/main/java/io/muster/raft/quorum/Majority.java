@@ -5,10 +5,8 @@ public final class Majority {
     private Majority() {}
 
     /**
-     * Highest value that at least a majority of the given values reaches.
-     *
-     * @param values one per voter, any order, at least one; not changed
-     * @return the value
+     * Returns the highest value that a majority of the voters has reached, given one value per voter in any order. The
+     * array must not be empty and is not modified.
      */
     public static long reached(long[] values) {
         long[] sorted = new long[values.length];

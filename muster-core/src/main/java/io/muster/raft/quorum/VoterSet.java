@@ -15,11 +15,9 @@ public final class VoterSet {
     }
 
     /**
-     * Makes a set of voters.
+     * Creates a set of voters from node keys in any order.
      *
-     * @param keys at least one, none of them 0, no duplicates, any order
-     * @return the set
-     * @throws IllegalArgumentException if the keys break these rules
+     * @throws IllegalArgumentException if there is no key, or a key is 0 or repeated
      */
     public static VoterSet of(long... keys) {
         long[] sorted = keys.clone();
@@ -35,20 +33,11 @@ public final class VoterSet {
         return new VoterSet(sorted);
     }
 
-    /**
-     * Number of voters.
-     *
-     * @return 0 only for {@link #NONE}
-     */
     public int size() {
         return keys.length;
     }
 
-    /**
-     * How many voters make a majority.
-     *
-     * @return half of them, rounded down, plus one
-     */
+    /** Returns how many voters make a majority. */
     public int majority() {
         return keys.length / 2 + 1;
     }
@@ -64,31 +53,17 @@ public final class VoterSet {
         return false;
     }
 
-    /**
-     * Position of a voter.
-     *
-     * @param key node key
-     * @return from 0, negative if it is no voter
-     */
+    /** Returns the zero-based position of a voter, or a negative value if the node is not a voter. */
     public int indexOf(long key) {
         return Arrays.binarySearch(keys, key);
     }
 
-    /**
-     * The voter at a position.
-     *
-     * @param position from 0
-     * @return its node key
-     */
+    /** Returns the node key of the voter at a zero-based position. */
     public long key(int position) {
         return keys[position];
     }
 
-    /**
-     * All voters.
-     *
-     * @return their keys in ascending order
-     */
+    /** Returns the node keys of all voters in ascending order. */
     public List<Long> keys() {
         return Arrays.stream(keys).boxed().toList();
     }

@@ -12,7 +12,7 @@ final class Audience {
     private final Checker[] all;
     private final String event;
     private final Class<?>[] parameters;
-    // there are few kinds, and a look through them is cheaper than a map
+    // The event kinds seen so far. There are so few that a linear search is faster than a map.
     private Class<?>[] kinds = new Class<?>[0];
     private Checker[][] listeners = new Checker[0][];
 

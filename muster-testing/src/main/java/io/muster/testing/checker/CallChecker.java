@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 interface CallChecker extends Invariant {
     /**
-     * A read was answered.
+     * The result of a read.
      *
-     * @param client who read
-     * @param demanded index that its level promises to see at least
-     * @param forward whether its level promises that the client never goes back
-     * @param key what it read
-     * @param value serial that it saw, 0 if the key was absent
-     * @param position index that the state had reached
+     * @param client the number of the reading client
+     * @param demanded the lowest log index that the consistency level allows the read to see
+     * @param forward whether the consistency level guarantees monotonic reads
+     * @param value the serial number of the write that was read, or 0 if the key was absent
+     * @param position the applied index at which the read ran
      */
     record Observation(int client, long demanded, boolean forward, int key, long value, long position) {
         @Override
@@ -26,7 +25,7 @@ interface CallChecker extends Invariant {
         }
     }
 
-    /** A client asks for a write. */
+    /** Called when a client starts a write. */
     default void invoked(long serial, int client, int key) {}
 
     /**
@@ -36,18 +35,18 @@ interface CallChecker extends Invariant {
      */
     default void executed(NodeView node, Effect effect, @Nullable Effect known) {}
 
-    /** A write was acknowledged, with its position and the predecessor of its value. */
+    /** Called when a write is acknowledged, with its log index and the value that it replaced. */
     default void acknowledged(long serial, long index, long before) {}
 
-    /** A caller was told that a write will never take effect: DEFINITE. */
+    /** Called when a write fails with outcome DEFINITE, which promises that it never takes effect. */
     default void failed(long serial) {}
 
     /** Called when a write fails with outcome UNKNOWN. */
     default void unknown(long serial) {}
 
-    /** A read was answered. */
+    /** Called when a read is answered. */
     default void read(Observation seen) {}
 
-    /** A node that has caught up is compared with the history; {@code scan} tells the value of a key, 0 if absent. */
+    /** Checks a caught-up node against the history. {@code scan} returns the node's value for a key, or 0 if absent. */
     default void scanned(NodeView node, IntToLongFunction scan) {}
 }

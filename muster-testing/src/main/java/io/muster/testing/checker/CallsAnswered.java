@@ -10,10 +10,10 @@ public final class CallsAnswered implements Goal {
     private final long readsBefore;
 
     /**
-     * Waits for calls that end from now on.
+     * Creates a goal that counts only the calls that complete from now on.
      *
-     * @param writes how many were acknowledged so far
-     * @param reads how many were answered so far; without readers, something that rises by itself
+     * @param writes supplies the number of acknowledged writes
+     * @param reads supplies the number of answered reads, or any increasing number if there are no readers
      */
     public CallsAnswered(LongSupplier writes, LongSupplier reads) {
         this.writes = writes;

@@ -62,11 +62,10 @@ public final class Checkers extends Checker {
     }
 
     /**
-     * Every invariant of safety, reads and elections that can be seen from outside of a replica.
+     * Returns the checkers of all safety, read and election invariants that are observable outside a replica.
      *
      * @param nodes the voters of the group, in the order of their keys
-     * @param committed what has been committed so far; updated by the first of the checkers
-     * @return the checkers in the order in which they must be told
+     * @param committed the group's committed log, which the checkers update
      */
     public static Checkers safety(List<? extends NodeView> nodes, CommittedLog committed) {
         return new Checkers(List.of(
@@ -126,11 +125,7 @@ public final class Checkers extends Checker {
                 new SameAnswer()));
     }
 
-    /**
-     * How many single checks have run.
-     *
-     * @return calls of checkers
-     */
+    /** Returns how many single checks have run. */
     public long checks() {
         return checks;
     }

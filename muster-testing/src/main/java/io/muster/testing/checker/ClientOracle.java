@@ -34,31 +34,17 @@ public final class ClientOracle {
         all = new CallChecker[] {one.apply(history)};
     }
 
-    /**
-     * How many writes were acknowledged.
-     *
-     * @return their number
-     */
+    /** Returns how many writes were acknowledged. */
     public long acknowledged() {
         return acknowledged;
     }
 
-    /**
-     * How many reads were answered.
-     *
-     * @return their number
-     */
+    /** Returns how many reads were answered. */
     public long reads() {
         return reads;
     }
 
-    /**
-     * A client begins a write.
-     *
-     * @param serial unique number of the write, rising for each client
-     * @param client number of the client
-     * @param key what it changes
-     */
+    /** Records the start of a write. Serial numbers are unique, and increase for each client. */
     public void begins(long serial, int client, int key) {
         history.attempted(serial, client, key);
         for (CallChecker each : all) {
@@ -93,13 +79,7 @@ public final class ClientOracle {
         }
     }
 
-    /**
-     * A write was acknowledged.
-     *
-     * @param serial number of the write
-     * @param index position that the answer names
-     * @param before predecessor that the answer names
-     */
+    /** Records the acknowledgement of a write, with the log index and the replaced value that its reply reports. */
     public void acknowledged(long serial, long index, long before) {
         for (CallChecker each : all) {
             each.acknowledged(serial, index, before);
@@ -108,11 +88,7 @@ public final class ClientOracle {
         acknowledgedUpTo = Math.max(acknowledgedUpTo, index);
     }
 
-    /**
-     * A write was refused and its client was told that it will never take effect.
-     *
-     * @param serial number of the write
-     */
+    /** Records that a write failed with outcome DEFINITE, which promises that it never takes effect. */
     public void failedForGood(long serial) {
         for (CallChecker each : all) {
             each.failed(serial);
@@ -129,11 +105,7 @@ public final class ClientOracle {
         }
     }
 
-    /**
-     * What a linearizable read that begins now must see.
-     *
-     * @return index of the newest acknowledged write
-     */
+    /** Returns the index of the newest acknowledged write, which a linearizable read that starts now must see. */
     public long demanded() {
         return acknowledgedUpTo;
     }
@@ -141,25 +113,15 @@ public final class ClientOracle {
     /**
      * Records a read whose level guarantees monotonic reads.
      *
-     * @param client who read
-     * @param demanded what it was promised to see; if linearizable, what {@link #demanded} said when it began
-     * @param key what it read
-     * @param value serial that it saw, 0 if the key was absent
-     * @param position index that the state had reached
+     * @param demanded the lowest index that the read may see; for a linearizable read, {@link #demanded} at its start
+     * @param value the serial number of the write that was read, or 0 if the key was absent
+     * @param position the applied index at which the read ran
      */
     public void read(int client, long demanded, int key, long value, long position) {
         read(new CallChecker.Observation(client, demanded, true, key, value, position));
     }
 
-    /**
-     * Records a read whose level does not guarantee monotonic reads.
-     *
-     * @param client who read
-     * @param demanded index that it was promised to see
-     * @param key what it read
-     * @param value serial that it saw, 0 if the key was absent
-     * @param position index that the state had reached
-     */
+    /** Records a read like {@code read}, but for a level that does not guarantee monotonic reads. */
     public void readAnywhere(int client, long demanded, int key, long value, long position) {
         read(new CallChecker.Observation(client, demanded, false, key, value, position));
     }

@@ -16,20 +16,11 @@ public final class CommittedLog {
     /** Creates an empty log. */
     public CommittedLog() {}
 
-    /**
-     * The committed log.
-     *
-     * @return terms and hashes
-     */
     public Ledger log() {
         return log;
     }
 
-    /**
-     * Position and term of the last committed entry.
-     *
-     * @return the id
-     */
+    /** Returns the index and term of the last committed entry. */
     public EntryId last() {
         return log.idAt(log.last());
     }
@@ -45,7 +36,7 @@ public final class CommittedLog {
         extend(recovered, recovered.last(), term);
     }
 
-    /** Takes over what a node reports as committed beyond what is known; the rest has been compared before. */
+    /** Appends the entries that a node newly reports as committed. The caller has already compared the earlier ones. */
     void extend(Ledger from, long commit, long leaderTerm) {
         long old = log.last();
         for (long index = old + 1; index <= commit; index++) {
@@ -62,7 +53,7 @@ public final class CommittedLog {
         }
     }
 
-    /** Highest index that a leader of a lower term has committed. */
+    /** Returns the highest index that a leader of a lower term has committed. */
     long committedBefore(long term) {
         long index = log.last();
         while (index > 0 && committedIn[(int) index] >= term) {

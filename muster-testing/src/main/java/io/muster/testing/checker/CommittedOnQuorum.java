@@ -27,7 +27,7 @@ final class CommittedOnQuorum extends Checker {
             return;
         }
         Ledger log = node.journal().issued();
-        // a configuration that this very step has appended did not decide yet
+        // A configuration that this step appended did not take part in the commit.
         Electorate electorate = node.before().membership().electorate();
         if (!electorate.decidedBy(voter -> holds(voter, log, commit))) {
             StringBuilder facts = new StringBuilder();

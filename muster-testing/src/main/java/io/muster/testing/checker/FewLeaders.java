@@ -12,7 +12,7 @@ public final class FewLeaders implements Invariant {
     /**
      * Starts counting once every group has a leader.
      *
-     * @param elected how many were elected so far
+     * @param elected the number of leaders elected so far
      * @param groups number of groups
      */
     public FewLeaders(long elected, int groups) {
@@ -25,11 +25,7 @@ public final class FewLeaders implements Invariant {
         return "L2";
     }
 
-    /**
-     * Looks at the number of elections.
-     *
-     * @param elected how many leaders were elected until now
-     */
+    /** Fails if there were too many elections, given the total number of leaders elected so far. */
     public void check(long elected) {
         if (elected - before > (long) CHANGES_MAX * groups) {
             throw new InvariantViolation(

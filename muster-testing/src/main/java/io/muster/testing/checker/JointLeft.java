@@ -6,11 +6,7 @@ import java.util.List;
 public final class JointLeft implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /**
-     * Waits until no change of the members is under way.
-     *
-     * @param groups the nodes that work, for each group
-     */
+    /** Creates the goal, given the working nodes of each group. */
     public JointLeft(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

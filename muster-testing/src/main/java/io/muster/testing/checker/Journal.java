@@ -32,7 +32,7 @@ public final class Journal {
     private final Ledger committed;
     // The durable log before its files were replaced. The node may have acknowledged these entries.
     private Ledger lost = new Ledger();
-    // hashes of what was durable until a leader had it cut off or replaced by a snapshot
+    // The hashes of durable entries that were later truncated or replaced by a snapshot.
     private final Set<Long> givenUp = new HashSet<>();
     private long cuts;
 
@@ -45,20 +45,12 @@ public final class Journal {
         this.committed = committed;
     }
 
-    /**
-     * How much the group has committed, whether this node knows it or not.
-     *
-     * @return the last index that any node has reported as committed
-     */
+    /** Returns the highest index that any node of the group has reported as committed. */
     public long committed() {
         return committed.last();
     }
 
-    /**
-     * The log as the replica sees it.
-     *
-     * @return changes with later writes
-     */
+    /** Returns a live view of the log, including writes that are not durable yet. */
     public Ledger issued() {
         return issued;
     }
@@ -68,29 +60,17 @@ public final class Journal {
         return durable;
     }
 
-    /**
-     * Term and vote as the replica sees them.
-     *
-     * @return the newest ones
-     */
+    /** Returns the newest term and vote, durable or not. */
     public HardState issuedState() {
         return issuedState;
     }
 
-    /**
-     * Term and vote that survive any crash.
-     *
-     * @return the durable ones
-     */
+    /** Returns the durable term and vote. */
     public HardState durableState() {
         return durableState;
     }
 
-    /**
-     * How often a suffix of the durable log was cut.
-     *
-     * @return never falls
-     */
+    /** Returns how often a suffix of the durable log was cut. */
     public long cuts() {
         return cuts;
     }
@@ -100,11 +80,7 @@ public final class Journal {
         return pending.isEmpty() || pending.peekFirst().sequence > sequence;
     }
 
-    /**
-     * The replica asked for a write.
-     *
-     * @param write next in sequence
-     */
+    /** Records the replica's next write as issued but not yet durable. */
     public void issue(Write write) {
         switch (write) {
             case Write.Append append -> {
@@ -165,7 +141,7 @@ public final class Journal {
         }
     }
 
-    /** Whether this disk held the entries of another log until a leader put others in their place. */
+    /** Returns whether this disk matched the other log up to the index before a leader overwrote those entries. */
     boolean gaveUp(Ledger other, long index) {
         return givenUp.contains(other.hashAt(index));
     }

@@ -7,11 +7,7 @@ import java.util.List;
 public final class LeaderFollowed implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /**
-     * Waits for a leader.
-     *
-     * @param groups the nodes that work, for each group
-     */
+    /** Creates the goal, given the working nodes of each group. */
     public LeaderFollowed(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

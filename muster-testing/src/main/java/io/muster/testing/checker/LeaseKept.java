@@ -35,11 +35,12 @@ final class LeaseKept extends Checker {
         private long boundUntil = Long.MIN_VALUE;
         private long term;
         private long vote;
-        // as a leader: the first binding round of each tick, and the newest that each voter has heard
+        // The last term in which this node sent lease heartbeats. {@code rounds} holds the first such round of each
+        // tick, and {@code heard} the newest round that each voter received.
         private long ledTerm;
         private final Deque<Round> rounds = new ArrayDeque<>();
         private final Map<Long, Long> heard = new HashMap<>();
-        // the last term whose leadership this node has begun to hand over
+        // The last term in which this node started a leadership transfer.
         private long handedOver;
     }
 

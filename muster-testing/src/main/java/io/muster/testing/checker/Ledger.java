@@ -16,14 +16,9 @@ public final class Ledger {
     private long last;
     private long base;
 
-    /** An empty log. */
     public Ledger() {}
 
-    /**
-     * A copy that later changes do not touch.
-     *
-     * @return the copy
-     */
+    /** Returns an independent copy. */
     public Ledger copy() {
         Ledger copy = new Ledger();
         copy.terms = terms.clone();
@@ -33,20 +28,12 @@ public final class Ledger {
         return copy;
     }
 
-    /**
-     * Last index.
-     *
-     * @return 0 if the log is empty
-     */
+    /** Returns the last index, or 0 if the log is empty. */
     public long last() {
         return last;
     }
 
-    /**
-     * Where the log itself begins.
-     *
-     * @return index of the last entry that only a snapshot covers, 0 if there is none
-     */
+    /** Returns the index of the last compacted entry, or 0 if there is none. */
     public long base() {
         return base;
     }
@@ -71,53 +58,27 @@ public final class Ledger {
         base = next.index();
     }
 
-    /**
-     * Term of an entry.
-     *
-     * @param index any index
-     * @return 0 at index 0, -1 where there is no entry
-     */
+    /** Returns the term at an index: 0 at index 0, and -1 if there is no such entry. */
     public long termAt(long index) {
         return index >= 0 && index <= last ? terms[(int) index] : -1;
     }
 
-    /**
-     * Hash of the log up to an entry.
-     *
-     * @param index any index
-     * @return 0 at index 0, -1 where there is no entry
-     */
+    /** Returns the hash of the log up to an index: 0 at index 0, and -1 if there is no such entry. */
     public long hashAt(long index) {
         return index >= 0 && index <= last ? hashes[(int) index] : -1;
     }
 
-    /**
-     * Position and term of an entry, for messages.
-     *
-     * @param index an index in the log
-     * @return the id
-     */
+    /** Returns the index and term of an entry, for failure messages. */
     public EntryId idAt(long index) {
         return new EntryId(index, Math.max(0, termAt(index)));
     }
 
-    /**
-     * Whether both logs hold the same entries up to an index.
-     *
-     * @param other another log
-     * @param index up to where
-     * @return false also if one of them is shorter
-     */
+    /** Returns whether both logs reach the index and hold the same entries up to it. */
     public boolean agrees(Ledger other, long index) {
         return index <= last && index <= other.last && hashes[(int) index] == other.hashes[(int) index];
     }
 
-    /**
-     * Adds the next entry.
-     *
-     * @param term its term
-     * @param hash the hash of the log with it
-     */
+    /** Appends an entry, given its term and the hash of the log that ends with it. */
     public void add(long term, long hash) {
         int at = (int) ++last;
         if (at == terms.length) {
@@ -128,11 +89,7 @@ public final class Ledger {
         hashes[at] = hash;
     }
 
-    /**
-     * Removes everything from an index on.
-     *
-     * @param from first removed index
-     */
+    /** Removes the entry at the index and all later entries. */
     public void truncate(long from) {
         last = Math.min(last, Math.max(0, from - 1));
     }

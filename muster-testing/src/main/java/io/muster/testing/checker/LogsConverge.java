@@ -10,11 +10,7 @@ import java.util.List;
 public final class LogsConverge implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /**
-     * Waits for equal logs.
-     *
-     * @param groups the nodes that work, for each group
-     */
+    /** Creates the goal, given the working nodes of each group. */
     public LogsConverge(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

@@ -9,7 +9,7 @@ public final class LossMadeGood implements Goal {
     /**
      * Creates the goal that all nodes are voters.
      *
-     * @param groups the nodes that work, for each group; all of them had a vote
+     * @param groups the working nodes of each group, all of which were voters
      */
     public LossMadeGood(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;

@@ -13,7 +13,7 @@ import io.muster.raft.Write;
  * term changes nothing, except that a candidate may be informed of the newer term.
  */
 final class NoStaleEffect extends Checker {
-    /** What a replica has asked for since its start. */
+    /** The latest tick and the last index passed to the state machine since a replica started. */
     private static final class Incarnation {
         private long tick = Long.MIN_VALUE;
         private long handed;
@@ -77,7 +77,7 @@ final class NoStaleEffect extends Checker {
         return forward;
     }
 
-    /** Whether a step was given a message of a term that the replica had left behind before it. */
+    /** Returns whether the input of the current step is a message from an earlier term than the replica's. */
     private static boolean late(NodeView node, Status before) {
         return node.given() instanceof Input.Received(Message message)
                 && message.term() < before.term()

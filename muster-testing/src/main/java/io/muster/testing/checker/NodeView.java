@@ -17,11 +17,7 @@ public interface NodeView {
     /** Returns the replica settings of the latest incarnation. */
     ReplicaConfig config();
 
-    /**
-     * Whether it runs.
-     *
-     * @return false between a crash and the restart
-     */
+    /** Returns whether the node is running. */
     boolean running();
 
     /** Returns the number of starts so far. */
@@ -30,11 +26,7 @@ public interface NodeView {
     /** Returns the state after the latest step, even if the node is down. */
     Status status();
 
-    /**
-     * State of the replica before its latest step.
-     *
-     * @return equal to {@link #status()} in the first step of a run
-     */
+    /** Returns the state before the latest step, or the initial state if there was no step. */
     Status before();
 
     /** Returns the input of the current or latest step, or null before the first step. */
@@ -45,9 +37,7 @@ public interface NodeView {
     Journal journal();
 
     /**
-     * Whether its latest step was that of a leader; it may have ended the leadership.
-     *
-     * @return true also for the step in which it was elected
+     * Returns whether the node was leader in its latest step, including a step in which it was elected or stepped down.
      */
     default boolean led() {
         return status().role() == Role.LEADER || (before().role() == Role.LEADER && before().term() == status().term());

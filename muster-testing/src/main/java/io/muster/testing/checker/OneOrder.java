@@ -11,7 +11,10 @@ import io.muster.testing.linear.Verdict;
  * search that exceeds its budget is a failure.
  */
 public final class OneOrder implements Invariant {
-    /** Seed 4002492 has 15,890 operations of one key, 32 of unknown outcome: that takes 24 million steps. */
+    /**
+     * The step limit of the search. It exceeds the default because seed 4002492 needs 24 million steps for one key
+     * (15,890 operations, 32 of unknown outcome).
+     */
     private static final long STEPS_MAX = 5 * Linearizability.STEPS_MAX;
 
     /** Creates the checker. */
@@ -25,9 +28,9 @@ public final class OneOrder implements Invariant {
     /**
      * Checks that a key-value history is linearizable.
      *
-     * @param history for the model {@link Models#keyValue}
+     * @param history a history of {@link Models#keyValue} operations
      * @return the verdict, with search statistics
-     * @throws InvariantViolation if no order explains it, or none was found in time
+     * @throws InvariantViolation if the history is not linearizable, or the search reaches its step limit
      */
     public Verdict.Linearizable judge(History history) {
         Verdict verdict = Linearizability.check(Models.keyValue(), history, STEPS_MAX);

@@ -42,7 +42,9 @@ final class ReadIndexFresh extends Checker {
         }
     }
 
-    /** The rounds of a node in the newest term that it led, and the newest that each other node has heard. */
+    /**
+     * The heartbeat rounds that a node sent in its latest term as leader, and the newest round that each peer received.
+     */
     private static final class Rounds {
         private long term;
         private long left;

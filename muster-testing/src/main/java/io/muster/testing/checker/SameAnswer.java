@@ -10,7 +10,7 @@ import java.util.Map;
  * not voted and refuses only because of its log is exempt, since a leader may still change that log.
  */
 final class SameAnswer extends Checker {
-    // by voter, then by candidate, round and term
+    // The first reply to each vote request, by voter and then by a hash of candidate, term and round.
     private final Map<Long, Recent<Message.VoteReply>> answers = new HashMap<>();
 
     @Override

@@ -12,20 +12,15 @@ import org.jspecify.annotations.Nullable;
  * any index is known exactly.
  */
 final class WriteHistory {
-    /**
-     * A write that was asked for.
-     *
-     * @param client number of the client
-     * @param key what it changes
-     */
+    /** A write that a client has started. */
     record Attempt(int client, int key) {}
 
     /**
-     * What a write did.
+     * The effect of an applied write.
      *
      * @param index position of its entry
      * @param client the issuing client, or -1 if there is none
-     * @param key what it changed
+     * @param key the key that was written
      * @param serial number of the write
      * @param sets false if it removed the key
      * @param before serial that the key had before, 0 if it was absent
@@ -47,7 +42,7 @@ final class WriteHistory {
         return attempts.get(serial);
     }
 
-    /** A write took effect for the first time. */
+    /** Records the first application of a write. */
     void add(Effect effect) {
         bySerial.put(effect.serial, effect);
         byIndex.put(effect.index, effect);
@@ -55,7 +50,7 @@ final class WriteHistory {
         newest = Math.max(newest, effect.index);
     }
 
-    /** What a write did; null if it did nothing so far. */
+    /** Returns the effect of the write with this serial number, or null if it has not been applied. */
     @Nullable
     Effect of(long serial) {
         return bySerial.get(serial);
@@ -66,12 +61,12 @@ final class WriteHistory {
         return byIndex.get(index);
     }
 
-    /** Index of the last write that took effect. */
+    /** Returns the index of the last write that took effect. */
     long newest() {
         return newest;
     }
 
-    /** The value of a key at an index: the serial of the write that set it, 0 if it was absent. */
+    /** Returns the value of a key at an index: the serial of the write that set it, 0 if it was absent. */
     long valueAt(int key, long index) {
         List<Effect> history = byKey.getOrDefault(key, List.of());
         for (int i = history.size() - 1; i >= 0; i--) {
@@ -83,7 +78,7 @@ final class WriteHistory {
         return 0;
     }
 
-    /** All keys that were ever written. */
+    /** Returns all keys that were ever written. */
     Iterable<Integer> keys() {
         return byKey.keySet();
     }

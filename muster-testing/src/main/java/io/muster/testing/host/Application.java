@@ -51,7 +51,7 @@ final class Application {
                     ? initializer
                     : initializer.addBeanClasses(beans.classes().toArray(Class<?>[]::new));
         }
-        // without discovery a container looks for no extensions either
+        // With discovery disabled, the container does not load extensions either.
         Extension[] extensions = ServiceLoader.load(Extension.class, loader).stream()
                 .map(ServiceLoader.Provider::get)
                 .toArray(Extension[]::new);
@@ -61,7 +61,9 @@ final class Application {
                 .addBeanClasses(beans.classes().toArray(Class<?>[]::new));
     }
 
-    /** Prefers Weld, because Helidon's own initializer allows only one container per process. */
+    /**
+     * Returns a CDI container initializer. Prefers Weld, because Helidon's own allows only one container per process.
+     */
     private static SeContainerInitializer container(ClassLoader loader) {
         try {
             Class<?> weld = Class.forName(WELD, true, loader);

@@ -26,7 +26,6 @@ import java.util.Set;
 public record Beans(boolean discovery, List<Class<?>> classes) {
     private static final String ARCHIVE = "META-INF/beans.xml";
 
-    /** Copies the classes. */
     public Beans {
         classes = List.copyOf(classes);
     }
@@ -76,7 +75,10 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
                 || classes.stream().anyMatch(type -> key.startsWith(ConfigKeys.BEAN_PREFIX + nameOf(type) + "."));
     }
 
-    /** The name of a replicated bean, whose annotation this module does not know. */
+    /**
+     * Returns the name of a replicated bean. Uses reflection, because this module does not depend on {@code
+     * muster-cdi}.
+     */
     private static String nameOf(Class<?> type) {
         for (Annotation each : type.getAnnotations()) {
             if (each.annotationType().getName().equals("io.muster.cdi.Replicated")) {

@@ -24,7 +24,7 @@ final class CallHistory {
     private final Map<Object, Long> firstCalled = new HashMap<>();
     private long now;
 
-    /** A call. Times are the numbers of calls and returns, so no two are equal. */
+    /** A recorded call. Its timestamps come from a counter of all calls and returns, so they are unique. */
     static final class Call {
         private final String node;
         private final String what;
@@ -84,14 +84,14 @@ final class CallHistory {
         return call;
     }
 
-    /** A linearizable read begins. */
+    /** Records the start of a linearizable read. */
     Call read(String node) {
         Call call = new Call(node, "a read", ++now, null, null, null);
         calls.add(call);
         return call;
     }
 
-    /** A write has ended. */
+    /** Records the outcome of a write. */
     void ended(Call call, @Nullable CommandResult result, @Nullable Throwable failure) {
         if (result != null) {
             call.returned = ++now;
@@ -108,11 +108,7 @@ final class CallHistory {
         call.index = position;
     }
 
-    /**
-     * Looks for a contradiction.
-     *
-     * @return what is wrong; null if the calls are linearizable
-     */
+    /** Returns a description of a linearizability violation, or null if there is none. */
     @Nullable
     String contradiction() {
         for (Call call : calls) {
@@ -125,7 +121,7 @@ final class CallHistory {
         return shared == null ? disorder() : shared;
     }
 
-    /** How many calls were answered. */
+    /** Returns how many calls were answered. */
     long answered() {
         return calls.stream().filter(Call::answered).count();
     }
@@ -152,7 +148,7 @@ final class CallHistory {
         return vanished && witness.executed(id) ? write + " failed definitely, but was applied" : null;
     }
 
-    /** Two writes that are not the same call need an entry each. */
+    /** Returns a description of two distinct writes that were answered with the same log entry, or null. */
     private @Nullable String shared() {
         Map<Long, Call> byEntry = new HashMap<>();
         for (Call call : calls) {
@@ -170,7 +166,7 @@ final class CallHistory {
         TreeMap<Long, Call> events = new TreeMap<>();
         for (Call call : calls) {
             if (call.answered()) {
-                // a call that repeats another one shares the time of its beginning, and the earlier entry counts
+                // A retry has the start time of the original call. Keep the call with the lower log index.
                 events.merge(call.called, call, (one, other) -> one.index <= other.index ? one : other);
                 events.put(call.returned, call);
             }

@@ -23,7 +23,10 @@ final class GroupWitness {
                     + " @Deterministic Clock or RandomGenerator, or take an ApplyContext; keep order in a TreeMap or a"
                     + " LinkedHashMap";
 
-    /** Number of entries that get a real-time delay: enough to cover a test's methods, but under a second in total. */
+    /**
+     * The number of entries for which replicas wait a real millisecond, to expose commands that read the clock. It
+     * covers a test's methods, but costs under a second.
+     */
     private static final int TIMED_MAX = 200;
 
     private final String name;
@@ -31,12 +34,12 @@ final class GroupWitness {
     // The second and later commands of bulk writes, by index.
     private final Map<Long, List<Step>> laterParts = new HashMap<>();
     private final Map<CommandId, Long> executed = new HashMap<>();
-    // real time at which the first replica had applied an entry, of the first entries only
+    // The wall-clock time at which each entry was first applied, for the first {@link #TIMED_MAX} entries.
     private final Map<Long, Long> timed = new HashMap<>();
     private @Nullable InvariantViolation found;
 
     /**
-     * One command on one replica.
+     * The outcome of applying one command on one replica.
      *
      * @param incarnation the replica and its incarnation
      * @param call a description of the command
@@ -45,7 +48,7 @@ final class GroupWitness {
      * @param result its encoded result
      * @param digests fingerprints of all beans afterwards
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by hand
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are compared with Arrays.equals.
     record Step(
             String incarnation,
             String call,
@@ -64,13 +67,13 @@ final class GroupWitness {
         return found;
     }
 
-    /** What an entry has computed; null if no replica has applied it. */
+    /** Returns the outcome of the entry at an index, or null if no replica has applied it. */
     @Nullable
     Step at(long index) {
         return steps.get(index);
     }
 
-    /** Whether a command was ever applied. */
+    /** Returns whether a command was ever applied. */
     boolean executed(CommandId id) {
         return executed.containsKey(id);
     }
@@ -91,12 +94,10 @@ final class GroupWitness {
     }
 
     /**
-     * A replica has applied a command.
+     * Records that a replica applied a command, and compares the outcome with that of the other replicas.
      *
-     * @param before index of the command that it has applied before, 0 for none
-     * @param index index of this one
-     * @param part its position within the entry, from 0
-     * @param step what came of it
+     * @param before the index of the command that the replica applied previously, or 0
+     * @param part the position of the command within its entry, starting at 0
      * @throws InvariantViolation if another replica or incarnation computed something different
      */
     void applied(long before, long index, int part, Step step) {
@@ -126,9 +127,9 @@ final class GroupWitness {
     }
 
     /**
-     * A replica has loaded the state as it was after an entry.
+     * Checks the state that a replica restored from a snapshot at the given index.
      *
-     * @throws InvariantViolation if it is not the state that was computed there
+     * @throws InvariantViolation if it differs from the state originally computed at that index
      */
     void loaded(long index, String incarnation, SortedMap<String, Long> digests) {
         List<Step> parts = laterParts.get(index);

@@ -26,11 +26,8 @@ public final class Machine {
     /**
      * Creates a machine that is not running yet.
      *
-     * @param world the simulation
-     * @param index which node of it
-     * @param witness watches all machines
-     * @param beans classes of the application; none to let the container look for them
-     * @param keys configuration beyond what the simulation needs
+     * @param index the index of the simulated node
+     * @param keys configuration keys in addition to those that the simulator sets
      */
     public Machine(SimWorld world, int index, Witness witness, Beans beans, Map<String, String> keys) {
         this.world = world;
@@ -45,7 +42,7 @@ public final class Machine {
         return node;
     }
 
-    /** Starts the application, which finds what the disk has kept. */
+    /** Starts the application from the data on the simulated disk. */
     public void boot() {
         if (application != null) {
             throw new IllegalStateException(node.name() + " is already running");
@@ -91,7 +88,7 @@ public final class Machine {
         }
     }
 
-    /** Called back by the container of the application, through its factory. */
+    /** Starts the node. The application's container calls this method through {@link SimNodeFactory}. */
     RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema) {
         String incarnation = starts == 1 ? node.name() : node.name() + " (start " + starts + ")";
         Map<String, WatchedHandler> replicas = new LinkedHashMap<>();

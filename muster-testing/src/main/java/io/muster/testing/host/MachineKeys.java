@@ -14,7 +14,7 @@ final class MachineKeys {
     static Map<String, String> of(SimWorld world, SimNode node, Map<String, String> ofTest) {
         Map<String, String> keys = new TreeMap<>();
         keys.put("muster.preset", "testing");
-        // disks are memory here, and a node keeps several segments
+        // Simulated disks are held in memory, and a node keeps several segments.
         keys.put("muster.limits.command-size", "256KiB");
         keys.put("muster.log.segment-size", "2MiB");
         // These override the production configuration files. A test may override them in turn.

@@ -13,29 +13,15 @@ import java.util.Map;
 public final class PlainMachine {
     private PlainMachine() {}
 
-    /**
-     * Starts a node from the data on the machine's disk.
-     *
-     * @param world the simulation
-     * @param node a machine that runs nothing
-     * @param properties configuration beyond what the simulation needs
-     * @param groups the handler of each group, by name
-     * @return the node; closing it ends the simulated process
-     */
+    /** Starts a node from the disk of a stopped machine. Closing the node ends the simulated process. */
     public static MusterNode start(
             SimWorld world, SimNode node, Map<String, String> properties, Map<String, CommandHandler> groups) {
         return start(world, node, world.nodes().size(), properties, groups);
     }
 
     /**
-     * Starts a node of a cluster that only the first machines bootstrap; the others join it.
-     *
-     * @param world the simulation
-     * @param node a machine that runs nothing
-     * @param founders the number of initial voters
-     * @param properties configuration beyond what the simulation needs
-     * @param groups the handler of each group, by name
-     * @return the node; closing it ends the simulated process
+     * Starts a node from the disk of a stopped machine. The first {@code initialVoters} machines bootstrap the cluster,
+     * and the others join it.
      */
     public static MusterNode start(
             SimWorld world,

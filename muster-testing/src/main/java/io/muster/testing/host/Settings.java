@@ -48,10 +48,9 @@ public final class Settings implements AutoCloseable {
     /**
      * Registers a configuration for a class loader.
      *
-     * @param loader whose configuration it is
-     * @param common where the files are
+     * @param common the class loader that finds the configuration files
      * @param keys values that override the files
-     * @param applies which keys of the files have a meaning for the application
+     * @param applies selects the keys of those files that apply to the application
      */
     static Settings of(ClassLoader loader, ClassLoader common, Map<String, String> keys, Predicate<String> applies) {
         return new Settings(register(loader, common, keys, applies), () -> {});

@@ -28,7 +28,7 @@ public final class SimNodeFactory implements NodeFactory {
 
     private final NodeFactory production = new RuntimeFactory();
 
-    /** For the service loader. */
+    /** Creates the factory; called by {@link java.util.ServiceLoader}. */
     public SimNodeFactory() {}
 
     /** Starts a node on a simulated machine. */

@@ -85,7 +85,7 @@ final class WatchedGroup implements Group {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the original future
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller receives the original future.
     public CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options) {
         CallHistory.Call call = begin(command, options);
         CompletableFuture<CommandResult> answer = group.submit(command, options);
@@ -175,7 +175,7 @@ final class WatchedGroup implements Group {
         return group.writeAll(commands, options);
     }
 
-    /** In the history, the first command of a bulk write stands for its entry. */
+    /** Returns the result of the first command, which represents a bulk write in the history, or null if it failed. */
     private static @Nullable CommandResult first(@Nullable BulkResult<byte[]> results) {
         return results == null || results.failure(0).isPresent()
                 ? null

@@ -36,7 +36,7 @@ final class WatchedHandler implements CommandHandler {
         this.scheduler = scheduler;
     }
 
-    /** Index of the last command that it has carried out. */
+    /** Returns the index of the last applied command. */
     long position() {
         return position;
     }
@@ -65,7 +65,7 @@ final class WatchedHandler implements CommandHandler {
                             result.clone(),
                             replica.digests()));
         } catch (InvariantViolation found) {
-            // a throw here would look like a broken replica
+            // The node would treat an exception here as a failure of the state machine.
             scheduler.fail(found);
         }
         return result;

@@ -31,7 +31,7 @@ final class WatchedNode implements RunningNode {
                 name, new WatchedGroup(machine.name(), node.group(name), replica, witness.history(name), owner)));
     }
 
-    /** Its machine has lost its power. */
+    /** Fails the open calls of all groups after the machine has crashed. */
     void crashed() {
         groups.values().forEach(WatchedGroup::crashed);
     }

@@ -24,10 +24,10 @@ final class Chosen {
         return new Chosen(more);
     }
 
-    /** Whether the other set has everything that this one has. */
+    /** Returns whether this set is a subset of the other. */
     boolean within(Chosen other) {
         if (words.length > other.words.length) {
-            return false; // the last word is never 0
+            return false; // The last word is never 0.
         }
         for (int i = 0; i < words.length; i++) {
             if ((words[i] & ~other.words[i]) != 0) {

@@ -21,13 +21,7 @@ final class Explanation {
     private final List<@Nullable String> expected;
     private final List<Operation> misfits;
 
-    /**
-     * Explains what a search has found.
-     *
-     * @param key of the object
-     * @param all its operations without those that failed
-     * @param search a search that found no order
-     */
+    /** Creates the explanation of a failed search, given all operations on the key except those that failed. */
     Explanation(String key, List<Operation> all, Search<?> search) {
         this.key = key;
         prefix = search.order();
@@ -39,7 +33,7 @@ final class Explanation {
     /** Returns the blocking operation, and the unordered completed operations that began before it returned. */
     private List<Operation> misfits(List<Operation> all) {
         List<Operation> rest = new ArrayList<>(List.of(stopper));
-        // by identity: two operations may be equal, and each has its own place
+        // Compare by identity, because two distinct operations may be equal.
         Set<Operation> placed = Collections.newSetFromMap(new IdentityHashMap<>());
         placed.addAll(prefix);
         placed.add(stopper);
@@ -53,9 +47,10 @@ final class Explanation {
     }
 
     /**
-     * The verdict.
+     * Returns the violation, with its explanatory text.
      *
-     * @param culprits failed operations that would make it fit if they had taken effect, empty if there are none
+     * @param culprits the failed operations that would make the history linearizable if they had taken effect; may be
+     *     empty
      */
     Verdict.Violation verdict(List<Operation> culprits) {
         StringBuilder text = new StringBuilder();

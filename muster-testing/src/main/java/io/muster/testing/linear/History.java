@@ -26,7 +26,7 @@ import java.util.List;
  * @param operations all calls
  */
 public record History(List<Operation> operations) {
-    /** Longest line that is read. */
+    /** The maximum length of a line, in characters. */
     private static final int LINE_MAX = 64 << 20;
 
     /** Copies the list. */
@@ -37,7 +37,7 @@ public record History(List<Operation> operations) {
     /**
      * Parses the text format.
      *
-     * @param text lines
+     * @param text the history, with one operation per line
      * @return the history
      * @throws IllegalArgumentException if a line is malformed; the message gives its number
      */

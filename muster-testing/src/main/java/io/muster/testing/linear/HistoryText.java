@@ -9,9 +9,9 @@ final class HistoryText {
     private static final String ARROW = "->";
     private static final String NIL = "nil";
     private static final String OPEN = "-";
-    /** Besides letters and digits, what may stand in a word without quotes. */
+    /** The characters other than letters and digits that an unquoted word may contain. */
     private static final String PLAIN = "._:/+-,=";
-    /** Process, both times, verb, key, arrow, outcome. */
+    /** The minimum number of words in a line: process, call time, return time, verb, key, arrow and outcome. */
     private static final int WORDS_MIN = 7;
 
     /** A token of a line. Only an unquoted token can be a keyword. */
@@ -151,7 +151,7 @@ final class HistoryText {
         return words;
     }
 
-    /** Reads up to the closing quote; returns where the line goes on. */
+    /** Reads a quoted string into {@code text} and returns the position after the closing quote. */
     private static int unquote(String line, int from, StringBuilder text) {
         int at = from;
         while (at < line.length()) {

@@ -10,10 +10,7 @@ import org.jspecify.annotations.Nullable;
  * read. To avoid that backtracking, the longest read of the history fixes the position of each append.
  */
 final class ListAppendModel implements Model<ListAppendModel.Chain> {
-    /**
-     * A list as its last element and the list before it, so that all lists of one history share what they have in
-     * common.
-     */
+    /** An immutable list, stored as its last element and its prefix, so that the lists of a history share memory. */
     static final class Chain {
         private static final Chain EMPTY = new Chain(null, "");
 
@@ -29,7 +26,10 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
             this.hash = before == null ? 1 : 31 * before.hash + last.hashCode();
         }
 
-        /** Made anew each time: a text in every state would need far more memory than the chain. */
+        /**
+         * Returns the elements separated by commas. The text is not cached, because it needs far more memory than the
+         * list.
+         */
         String text() {
             String[] elements = new String[size];
             Chain each = this;

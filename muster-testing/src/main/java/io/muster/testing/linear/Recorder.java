@@ -27,7 +27,7 @@ public final class Recorder {
     public static final int OPERATIONS_MAX = 5_000_000;
 
     private final LongSupplier clock;
-    /** Guarded by this, like all mutable state. No thread blocks while holding the lock. */
+    /** The recorded calls. Guarded by {@code this}, like all mutable state; no thread blocks while holding the lock. */
     private final List<Call> calls = new ArrayList<>();
 
     private long last = Long.MIN_VALUE;

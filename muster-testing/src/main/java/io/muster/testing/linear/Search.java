@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Search<S> {
-    /** Most configurations that are remembered: what keeps the memory of a search within some hundred megabytes. */
+    /** The maximum number of cached search states, which limits memory use to a few hundred megabytes. */
     private static final int SEEN_MAX = 2_000_000;
 
     private static final long FINGERPRINTS = 0x6d75_7374_6572L;
@@ -37,13 +37,15 @@ final class Search<S> {
         GAVE_UP
     }
 
-    /** A state between two finished operations, and the unknown operation that led to it, if one did. */
+    /**
+     * A model state between two completed operations, and the operation of unknown outcome that produced it, if any.
+     */
     private record Branch<S>(
             S state, Chosen chosen, @Nullable Branch<S> parent, int unknown) {}
 
-    /** A configuration on the stack: what was just put in order, and what is still to be tried from there. */
+    /** A frame of the search stack: the operation linearized last, and the alternatives still to try after it. */
     private static final class Node<S> {
-        /** The branch of the node below from which the operation was reached, null at the bottom. */
+        /** The branch of the previous stack frame from which this frame was reached, or null for the first frame. */
         private final @Nullable Branch<S> from;
 
         private final int operation;
@@ -66,7 +68,7 @@ final class Search<S> {
     private final Model<S> model;
     private final List<Operation> finished = new ArrayList<>();
     private final List<Operation> unknown = new ArrayList<>();
-    /** For each unknown operation the one before it that asked for the same, -1 if there is none. */
+    /** For each operation of unknown outcome, the index of the previous such operation with an equal action, or -1. */
     private final int[] twins;
 
     private final long[] high;
@@ -79,21 +81,20 @@ final class Search<S> {
     private long highSum;
     private long lowSum;
 
-    /** The stack where the search came furthest, and how many of its nodes, from the bottom, are still on the stack. */
+    /**
+     * A copy of the stack at the furthest point of the search. Its first {@code common} frames are still on the stack.
+     */
     private final List<Node<S>> furthest = new ArrayList<>();
 
     private int common;
-    /** The latest return that the search could not pass, and the states in which it stood before it. */
+    /**
+     * The latest return event at which the search had to backtrack. {@code frontStates} holds the model states there.
+     */
     private int front = -1;
 
     private final List<S> frontStates = new ArrayList<>();
 
-    /**
-     * Prepares a search.
-     *
-     * @param operations of one key, none of them failed
-     * @param stepsMax steps after which it gives up
-     */
+    /** Prepares a search of at most {@code stepsMax} steps over the operations of one key, none of which failed. */
     Search(Model<S> model, List<Operation> operations, long stepsMax) {
         this.model = model;
         this.stepsMax = stepsMax;
@@ -178,10 +179,10 @@ final class Search<S> {
     }
 
     /**
-     * No finished operation fits the present branch: lets one more unknown operation take effect in it, each in a
-     * branch of its own, and goes on to the next branch.
+     * Moves to the next branch when no completed operation fits the current one, and returns whether there is one.
+     * First adds a branch for each further operation of unknown outcome that could take effect here.
      *
-     * @param barrier return of the first operation that must come next: what was called later cannot come before it
+     * @param barrier the earliest pending return event; operations called after it cannot be linearized yet
      */
     private boolean nextBranch(Node<S> node, int barrier) {
         Branch<S> branch = node.current();
@@ -231,12 +232,14 @@ final class Search<S> {
         common = stack.size();
     }
 
-    /** How many steps it took. */
     long steps() {
         return steps + seen.compared();
     }
 
-    /** The order that was found, or the one that came furthest; unknown operations that it uses stand in it. */
+    /**
+     * Returns the linearization found, or else the longest partial one, including the operations of unknown outcome
+     * that it uses.
+     */
     List<Operation> order() {
         List<Operation> order = new ArrayList<>();
         for (Node<S> node : timeline.isEmpty() ? stack : furthest) {

@@ -24,17 +24,16 @@ final class Seen<S> {
     private int size;
     private long compared;
 
-    /** How many configurations are remembered. */
+    /** Returns the number of cached search states. */
     int size() {
         return size;
     }
 
-    /** How many comparisons of sets of unknown operations there were. */
     long compared() {
         return compared;
     }
 
-    /** Remembers a configuration; false if there is no need to look at it. */
+    /** Adds a search state to the cache. Returns false if a cached state already covers it. */
     boolean add(long high, long low, S state, Chosen chosen) {
         Where<S> where = new Where<>(high, low, state);
         List<Chosen> known = configurations.get(where);

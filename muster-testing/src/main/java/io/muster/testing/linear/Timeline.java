@@ -48,7 +48,7 @@ final class Timeline {
         }
     }
 
-    /** The first event, or the head if everything is lifted. */
+    /** Returns the first event, or the sentinel if the list is empty. */
     int first() {
         return next[head];
     }

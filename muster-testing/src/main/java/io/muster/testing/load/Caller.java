@@ -32,7 +32,7 @@ public final class Caller {
      *
      * @param oracle checks its results
      * @param recorder records its history
-     * @param number unique in the simulation
+     * @param number a caller number that is unique in the simulation
      */
     public Caller(ClientOracle oracle, Recorder recorder, int number) {
         this.oracle = oracle;
@@ -40,7 +40,7 @@ public final class Caller {
         this.number = number;
     }
 
-    /** A write and what is known of it. */
+    /** A write and its outcome so far. */
     public final class Write {
         private final long serial;
         private final byte[] command;
@@ -90,18 +90,18 @@ public final class Caller {
         }
 
         /**
-         * Whether it was acknowledged.
+         * Returns whether the write was acknowledged.
          *
-         * @return true once it is applied and the caller knows
+         * @return true once the caller has received a successful reply
          */
         public boolean acknowledged() {
             return acknowledged;
         }
 
         /**
-         * How its latest failed attempt ended.
+         * Returns the outcome of the latest failed attempt.
          *
-         * @return null if none has failed
+         * @return the outcome, or null if no attempt has failed
          */
         public @Nullable Outcome failed() {
             MusterException known = failure;
@@ -114,9 +114,9 @@ public final class Caller {
         }
 
         /**
-         * How many answers came.
+         * Returns the number of attempts that have completed, successfully or not.
          *
-         * @return 0 while nothing is known
+         * @return the number of answers received
          */
         public int answers() {
             return answers;
@@ -128,7 +128,7 @@ public final class Caller {
         }
     }
 
-    /** A read and what it saw. */
+    /** A read and its result. */
     public static final class Read {
         private boolean answered;
         private boolean refused;
@@ -146,9 +146,9 @@ public final class Caller {
         }
 
         /**
-         * Whether it was refused.
+         * Returns whether the read was refused.
          *
-         * @return true if it was
+         * @return true if the read failed
          */
         public boolean refused() {
             return refused;

@@ -43,14 +43,14 @@ public final class KeyValue implements SimState {
         return (SimNode node, int group) -> new KeyValue(node.view(group), oracles.get(group));
     }
 
-    /** A command as bytes. */
+    /** Encodes a command that sets or removes a key. */
     static byte[] command(boolean sets, int key, long serial, int padding) {
         ByteBuffer bytes = ByteBuffer.allocate(COMMAND_BYTES + padding);
         bytes.put(sets ? SET : REMOVE).putInt(key).putLong(serial);
         return bytes.array();
     }
 
-    /** What the key held before a command, from the result of that command. */
+    /** Decodes the result of a command, which is the previous value of its key. */
     static long before(byte[] result) {
         if (result.length != Long.BYTES) {
             throw new InvariantViolation(
@@ -59,12 +59,12 @@ public final class KeyValue implements SimState {
         return ByteBuffer.wrap(result).getLong();
     }
 
-    /** The next command ends with an {@link OutOfMemoryError}, on this replica alone. */
+    /** Makes the next command throw {@link OutOfMemoryError} on this replica only. */
     public void exhaust() {
         exhausted = true;
     }
 
-    /** Carries a command out; the result is the serial that the key had before. */
+    /** Applies a command and returns the previous value of its key. */
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
         if (exhausted) {
@@ -93,7 +93,7 @@ public final class KeyValue implements SimState {
         return position;
     }
 
-    /** Covers every command ever executed, in order, and what it found. */
+    /** Returns a hash of all applied commands and their results, in order. */
     @Override
     public long digest() {
         return history;

@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
  * @param maxMicros bound of a bounded read, else 0
  */
 record ReadLevel(Consistency consistency, long maxMicros) {
-    /** The placeholder for a write. */
+    /** The default level, which is linearizable. Writes use it as a placeholder. */
     static final ReadLevel NONE = new ReadLevel(Consistency.LINEARIZABLE, 0);
 
-    /** Clocks of nodes may be a tenth slower than true time. */
+    /** The factor, in percent, by which a staleness bound is widened because a node's clock may run 10% slow. */
     private static final long SLOW_CLOCK_PERCENT = 112;
 
     static ReadLevel draw(SplittableRandom random) {
@@ -24,7 +24,7 @@ record ReadLevel(Consistency consistency, long maxMicros) {
         return new ReadLevel(level, level == Consistency.BOUNDED ? 10_000L << random.nextInt(9) : 0);
     }
 
-    /** Whether it belongs into a linearizable history. */
+    /** Returns whether reads at this level are included in the linearizability check. */
     boolean linearizable() {
         return consistency == Consistency.LINEARIZABLE || consistency == Consistency.LEASE;
     }

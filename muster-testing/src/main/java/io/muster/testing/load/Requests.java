@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class Requests {
     private Requests() {}
 
-    /** A write begins. */
+    /** Records the start of a write. */
     static Recorder.Call begin(Recorder recorder, int process, boolean sets, int key, long serial) {
         String name = Integer.toString(key);
         return sets
@@ -15,14 +15,14 @@ final class Requests {
                 : recorder.call(process, "get-and-delete", name);
     }
 
-    /** A call was answered with a value, 0 standing for an absent key. */
+    /** Records the result of a call, where 0 means that the key was absent. */
     static void told(Recorder.@Nullable Call call, long value) {
         if (call != null) {
             call.ok(value == 0 ? null : Long.toString(value));
         }
     }
 
-    /** A call is given up; definite if it certainly has no effect. */
+    /** Records that a call failed. {@code definite} means that it can never take effect. */
     static void gaveUp(Recorder.@Nullable Call call, boolean definite) {
         if (call != null) {
             call.failed(definite);

@@ -38,7 +38,7 @@ final class SimClient {
     private final SplittableRandom random;
     private final long attemptMicros;
     private final boolean drawsIds;
-    /** Whether it only writes until that has worked, then reads linearizably until that has worked. */
+    /** Whether this client is a liveness probe, which stops after one successful write and one linearizable read. */
     private final boolean probes;
 
     private int home;
@@ -47,7 +47,7 @@ final class SimClient {
     private final ClientSession session = ClientSession.begin();
     private @Nullable Call open;
 
-    /** A call under way. */
+    /** A call in progress. */
     private static final class Call {
         private final long deadline;
         private final int key;
@@ -55,12 +55,12 @@ final class SimClient {
         private final byte[] command;
         private final ReadLevel level;
         private final long demanded;
-        /** Null for a read that has no place in a linearizable history. */
+        /** The call's record in the history, or null for a read that is not linearizable. */
         private final Recorder.@Nullable Call recorded;
 
         private @Nullable CommandId id;
         private int attempts;
-        /** Attempts of which it is certain that they will never take effect. */
+        /** The number of attempts that failed definitely, and so can never take effect. */
         private int harmless;
 
         Call(
@@ -85,7 +85,7 @@ final class SimClient {
         }
     }
 
-    /** What a read saw. */
+    /** The value that a read returned, and the applied index at which it ran. */
     private record Seen(long value, long position) {}
 
     SimClient(Workload load, SimWorld world, int number, int group, boolean probes) {
@@ -107,7 +107,7 @@ final class SimClient {
         return open != null;
     }
 
-    /** Reached when it has had a write and a read answered from now on. */
+    /** Returns a goal that is reached once this client completes another write and another read. */
     Goal served() {
         return new CallsAnswered(() -> writes, () -> reads);
     }
@@ -128,7 +128,7 @@ final class SimClient {
             Recorder.Call recorded = level.linearizable()
                     ? load.recorder().call(number, "get", Integer.toString(recordedKey(key)))
                     : null;
-            // what a session has seen is judged by the oracle itself (O3)
+            // The oracle itself tracks what a session has seen (O3).
             long demanded = level.linearizable() ? oracle.demanded() : 0;
             open = new Call(deadline, key, 0, new byte[0], level, demanded, recorded);
         } else {
@@ -147,7 +147,7 @@ final class SimClient {
         return world.groups().get(group).name();
     }
 
-    /** Keys of different groups are different objects of the history. */
+    /** Returns the key to record in the history, which is unique across groups. */
     private int recordedKey(int key) {
         return KEYS_A_GROUP * group + key;
     }
@@ -240,7 +240,7 @@ final class SimClient {
                 if (call.reads() || call.id != null || call.harmless == call.attempts) {
                     attempt(call);
                 } else {
-                    // without an id it must not be repeated
+                    // Without a command id, a retry could apply the write twice.
                     giveUp(call);
                 }
             }
@@ -290,7 +290,7 @@ final class SimClient {
 
     private void giveUp(Call call) {
         if (call.reads()) {
-            Requests.gaveUp(call.recorded, true); // a read takes no effect in any case
+            Requests.gaveUp(call.recorded, true); // A read never has an effect.
             finished(call, "client: reads failed");
         } else if (call.harmless == call.attempts) {
             Requests.gaveUp(call.recorded, true);

@@ -21,7 +21,7 @@ public final class Workload {
     private final List<ClientOracle> oracles;
     private final Recorder recorder;
     private final List<SimClient> clients = new ArrayList<>();
-    /** By group: what was acknowledged up to a time, as far as a bounded read can look back. */
+    /** For each group, the highest acknowledged index by time, kept for as long as a bounded read can be stale. */
     private final List<TreeMap<Long, Long>> levels = new ArrayList<>();
 
     private final Mix mix;
@@ -31,14 +31,15 @@ public final class Workload {
     private boolean suspended;
 
     /**
-     * What the callers do.
+     * The parameters of a workload.
      *
-     * @param clients how many there are
-     * @param keys how many keys they use
-     * @param readPercent calls out of a hundred that read
-     * @param padding most bytes that a command has beyond what it needs
+     * @param clients the number of callers
+     * @param keys the number of distinct keys
+     * @param readPercent the percentage of calls that are reads
+     * @param padding the maximum number of padding bytes in a command
      * @param pauseMicros mean pause between two calls of one caller
-     * @param allLevels whether they read at every level, or LINEARIZABLE only: then no voter is ever bound
+     * @param allLevels whether reads use all consistency levels; otherwise they are all LINEARIZABLE, and no lease is
+     *     used
      * @param idleMicros length of the periodic idle phases that let groups quiesce, or 0 for none
      */
     public record Mix(
@@ -84,12 +85,12 @@ public final class Workload {
         }
     }
 
-    /** No new calls from now on; those under way end by themselves. */
+    /** Stops issuing calls. Calls in progress run to completion. */
     public void stop() {
         active = false;
     }
 
-    /** No new calls until {@link #steady}. */
+    /** Stops issuing calls until {@link #steady} is called. */
     public void suspend() {
         suspended = true;
     }
@@ -115,9 +116,9 @@ public final class Workload {
     }
 
     /**
-     * Adds a caller to each group who makes one write and then one linearizable read, whatever the others do.
+     * Adds a caller to each group that makes one write and then one linearizable read.
      *
-     * @return for each group, reached when both were answered
+     * @return a goal for each group, which is reached when both calls have succeeded
      */
     public List<Goal> probe() {
         List<Goal> goals = new ArrayList<>();
@@ -129,11 +130,7 @@ public final class Workload {
         return goals;
     }
 
-    /**
-     * What the callers did and saw so far, for the model {@code keyValue}.
-     *
-     * @return times are simulated microseconds
-     */
+    /** Returns the history of all calls so far as key-value operations, with times in simulated microseconds. */
     public History history() {
         return recorder.history();
     }
@@ -143,7 +140,7 @@ public final class Workload {
         return mix.clients;
     }
 
-    /** A write of a group was acknowledged. */
+    /** Records the time at which a write to a group was acknowledged. */
     void acknowledged(int group, long now) {
         TreeMap<Long, Long> level = levels.get(group);
         level.put(now, oracle(group).demanded());
@@ -154,7 +151,7 @@ public final class Workload {
         }
     }
 
-    /** Index of the newest write that was acknowledged before a time. */
+    /** Returns the index of the newest write that was acknowledged before a time. */
     long acknowledgedBefore(int group, long time) {
         Map.Entry<Long, Long> last = levels.get(group).lowerEntry(time);
         return last == null ? 0 : last.getValue();

@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 public final class Churn {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration HALF_PATIENCE = PATIENCE.dividedBy(2);
-    /** Longer than a call's timeout, so that omitting one call does not shift the others. */
+    /**
+     * The minimum pause between two changes. It exceeds a call's timeout, so that omitting one change does not shift
+     * the others.
+     */
     private static final long PAUSE_MICROS_MIN = 2_200_000;
 
     private static final long PAUSE_MICROS_SPREAD = 2_000_000;
@@ -35,7 +38,7 @@ public final class Churn {
     private static final int LAST_TRIES = 12;
     private static final int REPLACED_ONE_IN = 6;
 
-    /** A call that is planned. */
+    /** A planned membership change or leadership transfer. */
     private record Strike(long time, int number, SplittableRandom random) {}
 
     private final SimWorld world;
@@ -142,7 +145,7 @@ public final class Churn {
     /**
      * Makes all nodes voters again after the faults have ended.
      *
-     * @param core the nodes that work
+     * @param core the nodes that were restored after the faults
      * @param suspend stops the load, if promotion does not succeed under load
      * @throws InvariantViolation if no leader is elected within ten election timeouts (L1), or promotion fails (L8)
      */

@@ -34,7 +34,7 @@ final class Partition implements Nemesis {
         boolean silent = oneWay || random.nextBoolean();
         boolean[][] cut = shape.cut(size, Nemesis.victim(world, random).index(), ways, random);
         if (isWhole(cut)) {
-            return false; // too few nodes for this shape
+            return false; // There are too few nodes for this shape.
         }
         world.counts().add("partitions: " + shape.label() + (oneWay ? ", one way" : ""));
         apply(world.network(), cut, silent);

@@ -4,15 +4,18 @@ import java.util.SplittableRandom;
 
 /** The topology of a network partition. Its links are cut either in both directions or in one. */
 enum PartitionShape {
-    /** Isolates one node. One way: it either cannot send or cannot receive. */
+    /** Isolates one node. In the one-way variant, the node either cannot send or cannot receive. */
     ISOLATE_ONE("isolate one"),
-    /** Two sides that do not reach each other; one way: one side does not reach the other. */
+    /** Splits the nodes into two sides. In the one-way variant, only the traffic from one side is dropped. */
     SPLIT("split"),
-    /** A third of the pairs; one way: a third of the directed links. */
+    /** Cuts a random third of the node pairs or, in the one-way variant, of the directed links. */
     RANDOM_GRAPH("random graph"),
-    /** Only neighbours in a circle reach each other; one way: each reaches only its successor. */
+    /** Connects each node only to its neighbours in a ring or, in the one-way variant, only to its successor. */
     RING("ring"),
-    /** Two sides that only one node still connects; one way: one side reaches the other only through it. */
+    /**
+     * Splits the nodes into two sides, with one node that still reaches both. In the one-way variant, only the traffic
+     * from one side is dropped.
+     */
     BRIDGE("bridge"),
     /** Cuts the link between two nodes. */
     SINGLE_LINK("single link");
@@ -21,9 +24,9 @@ enum PartitionShape {
     enum Ways {
         /** Both directions. */
         BOTH,
-        /** From the victim, or from its side. */
+        /** Cuts the traffic from the chosen node or its side. */
         OUT,
-        /** To the victim, or to its side. */
+        /** Cuts the traffic to the chosen node or its side. */
         IN
     }
 
@@ -39,13 +42,10 @@ enum PartitionShape {
     }
 
     /**
-     * Which directed links are cut.
+     * Returns a matrix of the links to cut, indexed by sender and then receiver.
      *
-     * @param size number of nodes, at least 2
-     * @param victim the node that is alone, is the bridge, or stands on the first side
-     * @param ways directions
-     * @param random the rest of the choice
-     * @return by sender, then receiver
+     * @param size the number of nodes, at least 2
+     * @param victim the node that is isolated, forms the bridge or is on the first side, depending on the shape
      */
     boolean[][] cut(int size, int victim, Ways ways, SplittableRandom random) {
         int other = (victim + 1 + random.nextInt(size - 1)) % size;
@@ -82,15 +82,15 @@ enum PartitionShape {
 
     private boolean both(boolean[][] out, int a, int b) {
         return switch (this) {
-            // neighbours are neighbours in both directions
+            // Neighbours stay connected in both directions.
             case RING -> out[a][b] && out[b][a];
-            // a pair is drawn once
+            // One random choice applies to both directions of a pair.
             case RANDOM_GRAPH -> out[Math.min(a, b)][Math.max(a, b)];
             case ISOLATE_ONE, SPLIT, BRIDGE, SINGLE_LINK -> out[a][b] || out[b][a];
         };
     }
 
-    /** Two sides of which neither is empty, also without the node that connects them. */
+    /** Assigns each node to side 0 or 1 so that neither side is empty, not counting a bridge node. */
     private int[] sides(int size, int victim, int other, SplittableRandom random) {
         int[] side = new int[size];
         for (int i = 0; i < size; i++) {

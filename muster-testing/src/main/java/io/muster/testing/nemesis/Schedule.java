@@ -86,7 +86,7 @@ public final class Schedule {
         return List.copyOf(fired);
     }
 
-    /** How many faults have happened, and the last of them, a line each. */
+    /** Returns the number of injected faults, followed by the most recent ones, one per line. */
     @Override
     public String toString() {
         int hidden = Math.max(0, fired.size() - SHOWN);

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  */
 public final class Swarm {
     private static final long LOOK_MICROS = 20_000;
-    /** After how long a start that was refused is tried again. */
+    /** The delay before a failed node start is retried. */
     private static final long REFUSED_MICROS = 500_000;
     /** Maximum length of the fault phase, which {@link #heal} may end earlier. */
     public static final long LONGEST_MICROS = 20_000_000;
@@ -24,7 +24,7 @@ public final class Swarm {
     /** A planned fault. */
     private record Strike(long time, Nemesis nemesis, SplittableRandom random) {}
 
-    /** What is known of a node that does not run. */
+    /** The restart schedule of a node that is down. */
     private static final class Downtime {
         private final SplittableRandom random;
         private int times;
@@ -150,7 +150,7 @@ public final class Swarm {
         });
     }
 
-    /** Starts nodes that are down, each after a wait of its own. */
+    /** Periodically restarts the nodes that are down, each after its own random delay. */
     private void look() {
         long now = world.scheduler().now();
         for (SimNode node : active ? world.nodes() : core) {
@@ -172,7 +172,7 @@ public final class Swarm {
         world.scheduler().after(LOOK_MICROS, this::look);
     }
 
-    /** A restart that is left out leaves the node down until the faults end. */
+    /** Restarts a node. If a replay omits this restart, the node stays down until the faults end. */
     private void restart(SimNode node, Downtime down) {
         if (!active || down.over) {
             node.start();

@@ -52,9 +52,9 @@ public final class Tenants {
     /** The expected state of the group with one name. */
     private static final class Tenant {
         private final String name;
-        /** Values up to this one were written before a group was deleted for certain. */
+        /** The last value written before a confirmed deletion. A recreated group must hold no value up to this one. */
         private long gone;
-        /** Whether there may be a group. */
+        /** Whether a group with this name may exist. */
         private boolean exists;
         /** Whether a deletion has begun and may end at any time. */
         private boolean doomed;
@@ -120,9 +120,8 @@ public final class Tenants {
     }
 
     /**
-     * Once faults are over everything must work: each name is freed, used again, and freed.
-     *
-     * @param core the nodes that work
+     * Checks that each group can be deleted, recreated, written to and deleted again after the faults have ended, using
+     * the given working nodes.
      */
     public void settle(List<SimNode> core) {
         for (Tenant tenant : tenants) {

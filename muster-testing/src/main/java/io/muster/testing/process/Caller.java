@@ -12,7 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public final class Caller {
     /**
-     * Back-off after a failure, up to four times this after several. Rapid retries would slow down recovering nodes.
+     * The initial back-off after a failure, which grows to four times this value. Rapid retries would slow down
+     * recovering nodes.
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -64,7 +65,7 @@ public final class Caller {
     /**
      * Sends a write once.
      *
-     * @param request to be sent to the caller's node
+     * @param request sends the request with the client of the caller's node
      * @return the answer; ok counts as an acknowledged write
      */
     public Answer write(Function<NodeClient, Answer> request) {
@@ -78,7 +79,7 @@ public final class Caller {
     /**
      * Sends a read once.
      *
-     * @param request to be sent to the caller's node
+     * @param request sends the request with the client of the caller's node
      * @return the answer
      */
     public Answer read(Function<NodeClient, Answer> request) {
@@ -100,7 +101,7 @@ public final class Caller {
     /**
      * Sends a read once, to a node other than the caller's.
      *
-     * @param request to be sent to that node
+     * @param request sends the request with the client of the other node
      * @return the answer
      */
     public Answer readElsewhere(Function<NodeClient, Answer> request) {

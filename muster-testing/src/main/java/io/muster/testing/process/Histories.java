@@ -15,7 +15,7 @@ import java.util.List;
  * @param workloads the workloads, some of which record a history
  */
 record Histories(String run, Path output, List<Workload> workloads) {
-    /** Writes all that is known now, over what was written before; returns the files. */
+    /** Writes the current histories, replacing earlier versions, and returns the files. */
     List<Path> write() {
         List<Path> files = new ArrayList<>();
         for (Workload workload : workloads) {

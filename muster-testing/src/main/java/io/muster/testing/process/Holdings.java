@@ -48,7 +48,10 @@ record Holdings(int threads, int descriptors) {
         }
     }
 
-    /** Sockets of connections that the other side has not closed; one that the service forgets to close counts. */
+    /**
+     * Returns the sockets of established connections to the HTTP port. A socket that only the client has closed is left
+     * out, so that it counts as a leak.
+     */
     private static Set<String> calls(Path process, int port) throws IOException {
         String end = String.format(Locale.ROOT, ":%04X", port);
         Set<String> sockets = new HashSet<>();

@@ -10,7 +10,7 @@ import java.util.Map;
  * idle at the end. A leak per connection or per peer restart is detected once it exceeds {@link #MORE}.
  */
 final class Leaks {
-    /** Exceeds the minute for which most servers keep idle threads. */
+    /** The default timeout of the leak check, which exceeds the minute for which most servers keep idle threads. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** Allowance for resources that a runtime creates lazily, some of them per processor. */
@@ -32,7 +32,7 @@ final class Leaks {
         return told;
     }
 
-    /** Waits until every node holds about as much as at first. */
+    /** Waits until each node's thread and descriptor counts are back near their baseline, and fails on a timeout. */
     void demandNone() {
         before.forEach((node, first) -> {
             Holdings most = first.plus(MORE);

@@ -35,7 +35,7 @@ public final class NodeProcess {
     private static final Duration SYSTEM_PATIENCE = Duration.ofSeconds(20);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
-    /** Held, so that their pipes stay open as long as this JVM lives. */
+    /** Strong references to the watchdog processes, which keep their pipes open for the lifetime of this JVM. */
     private static final Set<Process> WATCHES = ConcurrentHashMap.newKeySet();
 
     private final String id;

@@ -81,7 +81,7 @@ public final class ProcessCluster implements AutoCloseable {
      * Starts a cluster and returns immediately. Use {@link #awaitReady()} to wait for it.
      *
      * @param size number of nodes
-     * @param directory for data and output of the nodes
+     * @param directory the directory for the data and output of the nodes
      * @param command command line of a node, with placeholders
      * @return the cluster, to be closed
      */
@@ -93,7 +93,7 @@ public final class ProcessCluster implements AutoCloseable {
      * Starts a cluster whose nodes connect directly, for measurements. It has no {@link #links()}.
      *
      * @param size number of nodes
-     * @param directory for data and output of the nodes
+     * @param directory the directory for the data and output of the nodes
      * @param command command line of a node, with placeholders
      * @return the cluster, to be closed
      */
@@ -106,7 +106,7 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @param size the number of nodes, 1 to 9
      * @param founders how many of them bootstrap the cluster
-     * @param directory for their data and output
+     * @param directory the directory for the data and output of the nodes
      * @param command a command from {@link #javaJar}, or another one that takes {@code -D} options after its first word
      * @return the cluster
      */
@@ -155,7 +155,7 @@ public final class ProcessCluster implements AutoCloseable {
     /**
      * Returns all nodes.
      *
-     * @return in order of their ids
+     * @return the nodes, ordered by id
      */
     public List<NodeProcess> nodes() {
         return List.copyOf(nodes);

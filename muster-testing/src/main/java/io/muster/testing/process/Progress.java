@@ -58,7 +58,7 @@ public final class Progress {
     /**
      * Returns the number of acknowledged writes.
      *
-     * @return how many so far
+     * @return the count so far
      */
     public synchronized long writes() {
         return acknowledged;
@@ -91,7 +91,7 @@ public final class Progress {
      * Returns the number of responses with a verdict.
      *
      * @param verdict the verdict
-     * @return how many so far
+     * @return the count so far
      */
     public synchronized long count(Verdict verdict) {
         return outcomes.getOrDefault(verdict, 0L);

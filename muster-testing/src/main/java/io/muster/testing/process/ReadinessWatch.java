@@ -24,11 +24,10 @@ final class ReadinessWatch {
     private final Progress progress;
 
     /**
-     * Watches until the callers are stopped.
+     * Creates a watch that runs until the callers stop.
      *
-     * @param readPath of a linearizable read
-     * @param pace minimum interval between probes
-     * @param progress of the callers
+     * @param readPath the HTTP path of a linearizable read
+     * @param pace the minimum interval between probes
      */
     ReadinessWatch(String readPath, Duration pace, Progress progress) {
         this.readPath = readPath;
@@ -36,7 +35,7 @@ final class ReadinessWatch {
         this.progress = progress;
     }
 
-    /** Watches one node, on the thread of the caller. */
+    /** Checks the readiness of one node repeatedly, blocking until the run ends. */
     void watch(NodeProcess node) {
         int refusals = 0;
         while (progress.running()) {

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * The summary of a run that passed all its checks.
  *
- * @param name of the run
+ * @param name the name of the run
  * @param time duration of the load
  * @param outcomes number of responses by verdict
  * @param faults how often each kind of fault happened

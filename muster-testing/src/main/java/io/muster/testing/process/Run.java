@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 public final class Run implements AutoCloseable {
     private static final int WRITES_BETWEEN_FAULTS = 50;
     private static final Duration JOIN_PATIENCE = Duration.ofSeconds(90);
-    /** Traces of programming errors in the output of a node. */
+    /** Matches signs of programming errors in the output of a node. */
     private static final Pattern ERRORS = Pattern.compile("AssertionError|InvariantViolation|OutOfMemoryError"
             + "|StackOverflowError|NullPointerException|ClassCastException|OutOfBoundsException|MUSTER-9\\d\\d\\d");
 
@@ -50,7 +50,7 @@ public final class Run implements AutoCloseable {
     private final List<Workload> workloads;
     private final Progress progress = new Progress();
     private final List<Thread> threads = new ArrayList<>();
-    // how many calls of each workload have succeeded
+    // The number of successful calls, by workload name.
     private final Map<String, Long> served = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
     private final Map<String, Integer> faults = new TreeMap<>();
@@ -66,12 +66,12 @@ public final class Run implements AutoCloseable {
      *
      * @param callers number of callers; the last two use any node that responds, and each of the others uses one node.
      *     With workloads times nodes plus two callers, each workload has a caller on each node
-     * @param pause of each caller between two steps
+     * @param pause the time that each caller waits between two steps
      * @param patience the response timeout
      * @param seed seed of the random choices of the faults
      */
     public record Load(int callers, Duration pause, Duration patience, long seed) {
-        /** Eight callers, a pause of 10 ms and a timeout of 2 s. */
+        /** The default load: eight callers, a pause of 10 ms and a timeout of 2 s. */
         public static final Load USUAL = new Load(8, Duration.ofMillis(10), Duration.ofSeconds(2), 1);
     }
 
@@ -87,10 +87,10 @@ public final class Run implements AutoCloseable {
     /**
      * Waits until all nodes are ready, prepares the workloads and starts the callers.
      *
-     * @param name for the report
+     * @param name the name of the run in the report
      * @param cluster a started cluster
      * @param load the intensity of the load
-     * @param workloads at least one; the callers are spread over them
+     * @param workloads one or more workloads, over which the callers are spread
      * @return the run
      */
     public static Run start(String name, ProcessCluster cluster, Load load, List<Workload> workloads) {
@@ -211,7 +211,7 @@ public final class Run implements AutoCloseable {
      * Injects the faults in turn until the time has elapsed, each at least once. Waits for some acknowledged writes
      * between faults.
      *
-     * @param time measured from the start of the run
+     * @param time the duration, measured from the start of the run
      * @param nemeses the faults
      */
     public void strikeFor(Duration time, List<? extends Nemesis> nemeses) {

@@ -18,7 +18,7 @@ public interface Workload {
     /**
      * Creates the initial data. All nodes are ready and no fault has been injected yet.
      *
-     * @param cluster to be prepared
+     * @param cluster the cluster to prepare
      */
     default void prepare(ProcessCluster cluster) {}
 

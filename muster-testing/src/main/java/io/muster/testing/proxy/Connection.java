@@ -26,7 +26,7 @@ final class Connection {
         back.start();
     }
 
-    /** One direction has come to its end. */
+    /** Records the end of stream in one direction, and closes the connection once both directions have ended. */
     void finished() {
         if (running.decrementAndGet() == 0) {
             close(false);
@@ -47,7 +47,7 @@ final class Connection {
         }
     }
 
-    /** Closes a socket, with RST instead of FIN if it shall be hard. */
+    /** Closes a socket, with RST instead of FIN if {@code hard} is true. */
     static void close(Socket socket, boolean hard) {
         try (socket) {
             if (hard) {

@@ -24,7 +24,10 @@ public final class FreePort implements AutoCloseable {
     private static final int ATTEMPTS = 1_000;
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
-    /** The common file. It is never closed: closing any channel of a file gives back all locks of this JVM on it. */
+    /**
+     * Holds the shared lock file. It is never closed, because closing any channel of a file releases all locks that
+     * this JVM holds on it.
+     */
     private static final class Common {
         static final FileChannel FILE = open();
 

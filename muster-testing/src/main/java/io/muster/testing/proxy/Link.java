@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Link {
     private final String name;
-    /** Guards everything here and the queues of all pumps. */
+    /** Guards the state of this link and the queues of its {@link Pump}s. */
     final ReentrantLock lock = new ReentrantLock();
 
     final Condition changed = lock.newCondition();
@@ -238,18 +238,18 @@ public final class Link {
         }
     }
 
-    /** Under the lock: the connection that carried the last byte before the cut is about to be reset. */
+    /** Records that the cut planned by {@link #cutAfter} is being carried out. Requires the lock. */
     void cut() {
         cutIn = -1;
         cuts++;
     }
 
-    /** Under the lock: bytes were thrown away. */
+    /** Counts discarded bytes. Requires the lock. */
     void vanished(int bytes) {
         vanished += bytes;
     }
 
-    /** Under the lock: bytes have to wait, since the link holds them. */
+    /** Counts bytes that were received while the link is on hold. Requires the lock. */
     void held(int bytes) {
         held += bytes;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pump {
     private static final int CHUNK_BYTES = 16 << 10;
-    /** More than this is left in the buffers of the sender, as on a real line. */
+    /** The capacity of the queue. Further bytes stay in the sender's socket buffers, as on a real network. */
     private static final int QUEUE_BYTES = 256 << 10;
 
     /** Bytes with the time of their arrival. */
@@ -46,7 +46,7 @@ final class Pump {
     private boolean ended;
     /** Whether the receiver was sent an end of stream without the sender's knowledge. */
     private boolean halfClosed;
-    /** Bytes of this direction are missing. */
+    /** Whether bytes were discarded, so that the stream has a gap. */
     private boolean torn;
 
     private boolean closed;
@@ -64,7 +64,7 @@ final class Pump {
         Thread.ofVirtual().name("proxy-write " + link.name()).start(this::write);
     }
 
-    /** Requires the link's lock. */
+    /** Returns whether the stream has a gap. Requires the link's lock. */
     boolean torn() {
         return torn;
     }
@@ -74,7 +74,7 @@ final class Pump {
         return queued;
     }
 
-    /** Requires the link's lock. */
+    /** Ends the stream to the receiver and discards the queued bytes. Requires the link's lock. */
     void halfClose() {
         halfClosed = true;
         drop();

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param bytesPerSecond the throughput limit, 0 for none
  */
 record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) {
-    /** What becomes of bytes. */
+    /** How a link treats the bytes that enter it. */
     enum Flow {
         /** Bytes are forwarded. */
         PASS,
@@ -58,7 +58,7 @@ record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) 
         return (int) Math.min(bytes, Math.max(1, bytesPerSecond / CHUNKS_PER_SECOND));
     }
 
-    /** How long the line is busy with some bytes. */
+    /** Returns the time needed to transmit the bytes at the throughput limit. */
     long busyNanos(int bytes) {
         return bytesPerSecond == 0 ? 0 : bytes * SECOND / bytesPerSecond;
     }

@@ -27,7 +27,7 @@ public final class TcpProxy implements AutoCloseable {
     private final Object guard = new Object();
     /** Connections accepted while the link was blocked. Guarded by {@code guard}. */
     private final List<Socket> hanging = new ArrayList<>();
-    /** Guarded; null while connections are refused. */
+    /** The server socket and its thread, or null while connections are refused. Guarded by {@code guard}. */
     private @Nullable Listening listening;
 
     private boolean closed;

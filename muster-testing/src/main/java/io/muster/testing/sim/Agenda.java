@@ -34,7 +34,7 @@ final class Agenda {
             (a, b) -> a.time == b.time ? Long.compare(a.order, b.order) : Long.compare(a.time, b.time);
 
     private final PriorityQueue<Event> far = new PriorityQueue<>(ORDER);
-    // the earliest of all, and the head of the chain
+    // The earliest event, which is the head of the linked list.
     private @Nullable Event first;
     private int number;
 
@@ -42,7 +42,7 @@ final class Agenda {
         return first == null;
     }
 
-    /** Time of the earliest event; there must be one. */
+    /** Returns the time of the earliest event. The queue must not be empty. */
     long firstTime() {
         return Objects.requireNonNull(first).time;
     }
@@ -66,7 +66,7 @@ final class Agenda {
         far.add(event);
     }
 
-    /** Takes the earliest event; there must be one. */
+    /** Removes the earliest event and returns its action. The queue must not be empty. */
     Runnable removeFirst() {
         Event taken = Objects.requireNonNull(first);
         first = taken.next;

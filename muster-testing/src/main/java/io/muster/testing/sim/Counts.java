@@ -7,7 +7,7 @@ import java.util.function.ObjLongConsumer;
 
 /** Named event counters, which show whether a run actually exercised its faults. */
 public final class Counts {
-    // a cell per name, so that counting once more allocates nothing; put in order only when shown
+    // The counters by name. Each is a one-element array, so that an increment allocates nothing.
     private final Map<String, long[]> counts = new HashMap<>();
 
     /** Creates empty counters. */
@@ -23,11 +23,7 @@ public final class Counts {
         counts.computeIfAbsent(what, name -> new long[1])[0] += times;
     }
 
-    /**
-     * Adds all counts of another run.
-     *
-     * @param other the other run
-     */
+    /** Adds all counts of another run. */
     public void addAll(Counts other) {
         other.counts.forEach((what, times) -> add(what, times[0]));
     }

@@ -37,32 +37,17 @@ public final class DiskDamage {
         return file;
     }
 
-    /**
-     * Names of the files in the data directory.
-     *
-     * @return sorted, the segments of the log from old to new
-     */
+    /** Returns the names of the files in the data directory, sorted so that log segments go from oldest to newest. */
     public List<String> files() {
         return List.copyOf(disk.files().keySet());
     }
 
-    /**
-     * Size of a file.
-     *
-     * @param file its name
-     * @return bytes
-     */
+    /** Returns the size of a file in bytes. */
     public int size(String file) {
         return demand(file).size();
     }
 
-    /**
-     * Flips one bit.
-     *
-     * @param file name of the file
-     * @param position which byte
-     * @param bit which bit of it, from 0
-     */
+    /** Flips one bit, numbered from 0, of the byte at a file offset. */
     public void flip(String file, int position, int bit) {
         counts.add("disk: bits flipped");
         demand(file).flip(position, bit);
@@ -102,7 +87,7 @@ public final class DiskDamage {
         return Optional.empty();
     }
 
-    /** Chooses a log write that a later batch proves durable, if there is one. */
+    /** Chooses a log write that precedes the last fsynced batch, so that damage to it cannot look like a torn write. */
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();
         for (String name : segments()) {

@@ -42,16 +42,12 @@ public final class DiskFaults {
         failNextDirectoryForce = true;
     }
 
-    /**
-     * The next write gets only some of its bytes into the file, and then fails.
-     *
-     * @param why what the disk says
-     */
+    /** Makes the next write store only part of its bytes and then fail with the given error. */
     public void cutNextWriteShort(WriteFailure why) {
         nextWrite = why;
     }
 
-    /** The next read fails, and the one after it succeeds. */
+    /** Makes the next read fail once. */
     public void failNextRead() {
         failNextRead = true;
     }
@@ -59,8 +55,8 @@ public final class DiskFaults {
     /**
      * Silently redirects the next segment write, leaving its intended position unchanged.
      *
-     * @param file name of the file where it lands, such as {@code log/0000000000000001.seg}
-     * @param position where it lands; the write must fit in there
+     * @param file the file that receives the write, such as {@code log/0000000000000001.seg}
+     * @param position the offset in that file, which must leave enough space for the write
      */
     public void misdirectNextWrite(String file, long position) {
         nextPlace = new Misdirection(file, (int) position);

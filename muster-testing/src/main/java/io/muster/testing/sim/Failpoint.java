@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * a node crashed there.
  */
 public enum Failpoint {
-    /** The identity file is made under its temporary name. */
+    /** The identity file is created under a temporary name. */
     CREATE_IDENTITY,
     /** A slot of the identity file is written. */
     WRITE_IDENTITY,
@@ -31,7 +31,7 @@ public enum Failpoint {
     RENAME_DIARY,
     /** The node's metadata file is read. */
     READ_DIARY,
-    /** A segment is made under its temporary name. */
+    /** A log segment is created under a temporary name. */
     CREATE_SEGMENT,
     /** The header of a new segment is written. */
     WRITE_HEADER,
@@ -47,7 +47,7 @@ public enum Failpoint {
     FORCE_BATCH,
     /** The footer of a finished segment is written. */
     WRITE_FOOTER,
-    /** A file is deleted: an unfinished one, an old segment, or what recovery found to be worthless. */
+    /** A file is deleted because it is unfinished, obsolete or discarded by recovery. */
     DELETE_FILE,
     /** A compaction record is written. */
     COMPACT_LOG,
@@ -101,13 +101,13 @@ public enum Failpoint {
     HAND_TO_APPLIER,
     /** The applier starts an iteration. */
     TURN_OF_APPLIER,
-    /** The state machine is about to carry out a command. */
+    /** The state machine is about to apply a command. */
     APPLY_COMMAND,
     /** Work was queued for the snapshot transfer thread. */
     HAND_TO_COURIER,
     /** The snapshot transfer thread starts an iteration. */
     TURN_OF_COURIER,
-    /** The background thread was told that a segment was begun. */
+    /** The background thread was notified that the log has started a new segment. */
     HAND_TO_HOUSEKEEPER,
     /** The background thread starts an iteration. */
     TURN_OF_HOUSEKEEPER,
@@ -127,7 +127,7 @@ public enum Failpoint {
     RENAME_INSTALL,
     /** The snapshot directory is fsynced. */
     FORCE_SNAPSHOT_DIRECTORY,
-    /** A snapshot is read: to restore a state, for another node, or to go on with an unfinished one. */
+    /** A snapshot is read to restore the state, to serve another node or to resume a download. */
     READ_SNAPSHOT,
     /** A superseded or abandoned snapshot is deleted. */
     DELETE_SNAPSHOT,

@@ -25,25 +25,12 @@ public final class Frames {
         return frame;
     }
 
-    /**
-     * Whether a frame is a message between replicas and not a call.
-     *
-     * @param frame a whole frame
-     * @return true for a message
-     */
+    /** Returns whether a frame holds a Raft message rather than a call, such as a forwarded write. */
     public static boolean isMessage(byte[] frame) {
         return FrameCodec.kindOf(ByteBuffer.wrap(frame)).family() == FrameKind.Family.MESSAGE;
     }
 
-    /**
-     * The message in a frame.
-     *
-     * @param frame a whole frame
-     * @param from key of the sender
-     * @param to key of the receiver
-     * @param ownTerm term of the receiver
-     * @return the message
-     */
+    /** Decodes the Raft message in a frame, given the node keys of sender and receiver and the receiver's term. */
     public static Message message(byte[] frame, long from, long to, long ownTerm) {
         return message(frame, from, to, FrameLimits.DEFAULT.withOwnTerm(ownTerm));
     }

@@ -10,7 +10,7 @@ final class LinkNotes {
     private boolean harmed;
     private @Nullable Cut open;
 
-    /** Links cut at one moment: shown as one event, however many they are. */
+    /** The links that were cut at the same instant, which the trace shows as one event. */
     private static final class Cut {
         private final long time;
         private final boolean[][] links;

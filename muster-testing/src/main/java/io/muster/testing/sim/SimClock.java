@@ -29,7 +29,7 @@ public final class SimClock implements InstantSource {
     /**
      * Makes the monotonic clock run faster or slower than real time from now on.
      *
-     * @param permille 1000 is exact
+     * @param permille the clock rate, where 1000 is the true rate
      */
     public void rate(int permille) {
         base = nanoTime();
@@ -37,21 +37,17 @@ public final class SimClock implements InstantSource {
         ratePermille = permille;
     }
 
-    /**
-     * Moves the wall clock, at any time and in any direction. Nothing that matters may depend on it.
-     *
-     * @param millis difference to the true time
-     */
+    /** Sets the offset of the wall clock from the true time. Correctness must not depend on this clock. */
     public void wall(long millis) {
         wallOffsetMillis = millis;
     }
 
     long nanoTime() {
-        // a thousandth of a microsecond is a nanosecond
+        // Microseconds times permille gives nanoseconds.
         return base + (scheduler.now() - since) * ratePermille;
     }
 
-    /** True microseconds until the monotonic clock has gone on by some nanoseconds, rounded up. */
+    /** Converts nanoseconds of this node's drifting clock to simulated microseconds, rounding up. */
     long micros(long nanos) {
         long bounded = Math.min(nanos, Long.MAX_VALUE / 2_000);
         long exact = ratePermille == 1_000 ? bounded : bounded * 1_000 / ratePermille;

@@ -22,7 +22,7 @@ final class SimConfig {
         keys.put("muster.autopilot.repair", "false"); // Clock errors must reach log time, so that the checkers see
         // their effect on sessions.
         keys.put("muster.clock.max-skew", System.getProperty("muster.sim.max-skew", "366d"));
-        // Probes are no part of the protocol. Simulations of applications and services send them.
+        // Probes are not part of the Raft protocol. Simulations of applications and services do send them.
         keys.put("muster.members.probe-interval", "0s");
         keys.put("muster.bootstrap.join", joins ? "true" : "auto");
         keys.put("muster.role", node.equals("n" + options.witness()) ? "witness" : "voter");

@@ -18,7 +18,7 @@ public final class SimData {
      * A copy of a data directory.
      *
      * @param image the files
-     * @param journals what the checkers know to be in them, group by group
+     * @param journals the checkers' record of the files' content, for each group
      */
     public record Backup(SimDisk.Image image, List<Journal> journals) {}
 
@@ -62,7 +62,7 @@ public final class SimData {
         return found == null ? Payload.EMPTY : found.about();
     }
 
-    /** Whether this node votes, and holds all that is committed, in every group. */
+    /** Returns whether this node is a voter and holds all committed entries, in every group. */
     boolean isBack() {
         return node.running()
                 && all().allMatch(replica -> {
@@ -93,11 +93,7 @@ public final class SimData {
         node.world().joins(node);
     }
 
-    /**
-     * Copies the directory of a node that is down.
-     *
-     * @return the copy
-     */
+    /** Copies the directory of a node that is down. */
     public Backup backup() {
         return new Backup(
                 node.disk().snapshot(),

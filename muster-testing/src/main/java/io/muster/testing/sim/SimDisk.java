@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk implements LogDevice {
     /** The effect of a crash on operations that were not fsynced. */
     public enum Loss {
-        /** Nothing: only the process died. */
+        /** Nothing is lost, because only the process died. */
         NONE,
         /** Each operation is kept, lost or torn. */
         RANDOM,
@@ -35,7 +35,7 @@ public final class SimDisk implements LogDevice {
     /**
      * A copy of the data directory, as a backup or the snapshot of a virtual machine holds it.
      *
-     * @param files what the page cache showed, by name
+     * @param files the files by name, including their unsynced content
      */
     public record Image(Map<String, SimFile> files) {}
 
@@ -54,16 +54,15 @@ public final class SimDisk implements LogDevice {
     private long crashCountdown = -1;
     private boolean full;
     private boolean locked;
-    // The number of batch fsyncs, and the first error after which the process must not trust this disk.
+    // The number of log batches fsynced so far.
     private long epoch;
     private @Nullable String broken;
 
     /**
-     * An empty disk.
+     * Creates an empty disk.
      *
-     * @param random source of what a power loss keeps
-     * @param counts where to count what it did
-     * @param passing told before each operation; what it throws stops the machine there
+     * @param random decides which unsynced operations survive a power loss
+     * @param passing called before each operation; it may throw to crash the machine at that point
      */
     public SimDisk(SplittableRandom random, Counts counts, Consumer<Failpoint> passing) {
         this.random = random;
@@ -86,7 +85,7 @@ public final class SimDisk implements LogDevice {
         return new DiskDamage(this, counts);
     }
 
-    /** Empties the data directory while no process has it, as a replaced disk is empty. */
+    /** Empties the data directory, as if the disk were replaced. The node must be stopped. */
     public void wipe() {
         demandUnused();
         counts.add("disk: directories wiped");
@@ -95,21 +94,13 @@ public final class SimDisk implements LogDevice {
         changes.clear();
     }
 
-    /**
-     * Copies the data directory while no process has it.
-     *
-     * @return what {@link #restore} brings back
-     */
+    /** Returns a copy of the data directory for {@link #restore}. The node must be stopped. */
     public Image snapshot() {
         demandUnused();
         return new Image(copy(names));
     }
 
-    /**
-     * Puts a copy in the place of what is there: the directory goes back in time.
-     *
-     * @param image an earlier state of this disk
-     */
+    /** Rolls the data directory back to an earlier copy. The node must be stopped. */
     public void restore(Image image) {
         demandUnused();
         counts.add("disk: directories rolled back");
@@ -136,7 +127,7 @@ public final class SimDisk implements LogDevice {
         full = isFull;
     }
 
-    /** Takes the data directory for one process; false if another one has it. */
+    /** Locks the data directory, or returns false if another process holds the lock. */
     boolean lock() {
         boolean free = !locked;
         locked = true;
@@ -151,7 +142,7 @@ public final class SimDisk implements LogDevice {
         locked = false;
     }
 
-    /** Forgets all planned failures. */
+    /** Cancels all planned failures. */
     public void repair() {
         crashCountdown = -1;
         faults.clear();
@@ -171,7 +162,7 @@ public final class SimDisk implements LogDevice {
         return refusal(what);
     }
 
-    /** Files by name, as a process sees them. */
+    /** Returns the files by name, as a process sees them. */
     Map<String, SimFile> files() {
         return names;
     }
@@ -212,7 +203,7 @@ public final class SimDisk implements LogDevice {
         }
     }
 
-    /** Called before each operation that changes something. */
+    /** Passes the failpoint before a disk operation, and crashes the machine if a crash is due. */
     private void operation(Failpoint place) {
         passing.accept(place);
         if (crashCountdown == 0) {
@@ -329,7 +320,6 @@ public final class SimDisk implements LogDevice {
         return files.keySet().stream().anyMatch(file -> directoryOf(file).equals(directory));
     }
 
-    /** An open file. */
     private final class Handle implements File {
         private final String name;
         private final SimFile file;

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 final class SimFile {
     private static final int SECTOR = 512;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Pending(int position, byte[] bytes) {}
 
     /** A durable write: its offset, its length and the number of its fsync. */
@@ -43,7 +43,7 @@ final class SimFile {
         return cache.length;
     }
 
-    /** What a copy of the file holds: all that the page cache shows, durably. */
+    /** Returns a copy in which all content, including unsynced writes, is durable. */
     SimFile copy() {
         SimFile copy = new SimFile(0);
         copy.cache = cache.clone();
@@ -72,12 +72,12 @@ final class SimFile {
         }
     }
 
-    /** How much can be read before the file ends. */
+    /** Returns how many of the wanted bytes lie before the end of the file. */
     int readable(int position, int wanted) {
         return Math.max(0, Math.min(wanted, cache.length - position));
     }
 
-    /** Whether a sector that cannot be read is among these bytes. */
+    /** Returns whether the range contains a bad sector. */
     boolean isUnreadable(int position, int bytes) {
         int bad = unreadable.nextSetBit(position / SECTOR);
         return bad >= 0 && bad * SECTOR < position + bytes;

@@ -22,13 +22,19 @@ public final class SimGroup {
         replicas.add(replica);
     }
 
-    /** Announces a recovery: the next log that a node finds replaces the committed one. */
+    /**
+     * Prepares for a restore or a forced new cluster: the next non-empty log that a node recovers replaces the
+     * committed log.
+     */
     void rewind() {
         rewinds = true;
         replicas.forEach(SimReplica::forgetStatus);
     }
 
-    /** Returns whether the log is that of a recovery. The group then starts a new history with it. */
+    /**
+     * Makes a recovered log the group's new committed history if {@link #rewind} asked for that, and returns whether it
+     * did.
+     */
     boolean adopts(Ledger found, long term) {
         if (!rewinds || found.last() == 0) {
             return false;
@@ -48,29 +54,17 @@ public final class SimGroup {
         return replicas.stream().anyMatch(SimReplica::isForgotten);
     }
 
-    /**
-     * Its name on every node.
-     *
-     * @return such as {@code default}
-     */
+    /** Returns the name of the group, such as {@code default}. */
     public String name() {
         return name;
     }
 
-    /**
-     * What the group has committed.
-     *
-     * @return the longest log reported as committed by any node
-     */
+    /** Returns the longest log that any node has reported as committed. */
     public CommittedLog committed() {
         return committed;
     }
 
-    /**
-     * Invariants that are checked after each step.
-     *
-     * @return all of them
-     */
+    /** Returns the invariant checkers that run after each step. */
     public Checkers checkers() {
         return checkers;
     }

@@ -17,13 +17,10 @@ public final class SimHost {
     private SimHost() {}
 
     /**
-     * Starts the production node. Never from within an event.
+     * Starts a production node on a stopped machine. Must not be called from a scheduler event.
      *
-     * @param node machine that runs nothing
-     * @param config what the application asks for
-     * @param groups handler of each group by name, the same names on all nodes
-     * @param schema fingerprint of all commands
-     * @return the node, until the machine crashes
+     * @param groups the handler of each group, by name
+     * @param schema the fingerprint of all command types
      * @throws MusterException if the node refuses to start
      */
     public static RunningNode start(

@@ -2,7 +2,7 @@ package io.muster.testing.sim;
 
 /** One direction between two simulated nodes, with its current faults. */
 final class SimLink {
-    /** One direction of one connection: what comes later waits behind what is under way. */
+    /** One direction of one connection, in which frames queue behind those in flight. */
     static final class Stream {
         long freeAt;
         long lastArrival;

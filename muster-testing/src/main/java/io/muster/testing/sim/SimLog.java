@@ -89,7 +89,7 @@ final class SimLog implements LogStore {
         written.clear();
     }
 
-    /** A failed fsync or a partial write is final: no later result of this disk can be trusted. */
+    /** Fails if the log continues after a failed fsync or a partial write, when the disk can no longer be trusted. */
     private void demandUnbroken() {
         String broken = node.disk().broken();
         if (broken != null) {

@@ -23,7 +23,7 @@ final class SimLogging {
 
     static {
         for (Logger logger : LOGGERS) {
-            // there may be a filter of the same simulator in another class loader
+            // Keep any filter that a copy of the simulator in another class loader has installed.
             Filter before = logger.getFilter();
             logger.setFilter(line -> elsewhere(line) && (before == null || before.isLoggable(line)));
         }

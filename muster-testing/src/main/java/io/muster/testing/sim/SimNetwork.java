@@ -21,29 +21,15 @@ public final class SimNetwork {
         /** Returns whether the node is paused. */
         boolean still();
 
-        /**
-         * A frame arrived.
-         *
-         * @param from index of the sender
-         * @param lane {@link #CONTROL} or {@link #BULK}
-         * @param frame its bytes
-         */
+        /** Delivers a frame from the node with index {@code from} on lane {@link #CONTROL} or {@link #BULK}. */
         void frame(int from, int lane, byte[] frame);
 
-        /**
-         * A connection broke in the middle of a frame.
-         *
-         * @param lane {@link #CONTROL} or {@link #BULK}
-         * @param bytes the beginning of the frame
-         */
+        /** Delivers the first bytes of a frame whose connection broke during its transmission. */
         void partial(int lane, byte[] bytes);
 
         /**
-         * A connection was made or broke.
-         *
-         * @param peer index of the other end
-         * @param lane {@link #CONTROL} or {@link #BULK}
-         * @param made true if it was made
+         * Reports that a connection to the node with index {@code peer} was established or, if {@code made} is false,
+         * lost.
          */
         void connection(int peer, int lane, boolean made);
 
@@ -56,20 +42,13 @@ public final class SimNetwork {
     /** Selects frames to drop in a scenario. */
     @FunctionalInterface
     public interface Filter {
-        /**
-         * Looks at a frame that is about to leave.
-         *
-         * @param from index of the sender
-         * @param to index of the receiver
-         * @param frame its bytes
-         * @return false to drop it
-         */
+        /** Returns whether a frame between two nodes, given by index, is sent rather than dropped. */
         boolean passes(int from, int to, byte[] frame);
     }
 
-    /** Messages between replicas. */
+    /** The lane (connection) that carries Raft messages. */
     public static final int CONTROL = 0;
-    /** Forwarded calls and their answers. */
+    /** The lane (connection) that carries forwarded calls, their replies and snapshots. */
     public static final int BULK = 1;
 
     static final int LANES = 2;
@@ -91,15 +70,7 @@ public final class SimNetwork {
     private Weather weather = Weather.FAIR;
     private long framesSent;
 
-    /**
-     * Creates a network with no nodes attached.
-     *
-     * @param nodes how many will join
-     * @param scheduler time
-     * @param random source of losses and delays
-     * @param counts where to count what was done to frames
-     * @param trace where to note what was done to links
-     */
+    /** Creates a network for the given number of nodes, none of which is attached yet. */
     public SimNetwork(int nodes, SimScheduler scheduler, SplittableRandom random, Counts counts, Trace trace) {
         this.scheduler = scheduler;
         this.random = random;
@@ -128,13 +99,7 @@ public final class SimNetwork {
         notes.weather(next);
     }
 
-    /**
-     * Makes one direction slower.
-     *
-     * @param from sender
-     * @param to receiver
-     * @param micros added to each delay
-     */
+    /** Adds a delay to each frame from one node to another. */
     public void slow(int from, int to, long micros) {
         links[from][to].extraDelay = micros;
         notes.slow(from, to, micros);
@@ -164,13 +129,7 @@ public final class SimNetwork {
         }
     }
 
-    /**
-     * Clogs one direction: nothing arrives until a time, and then everything at once.
-     *
-     * @param from sender
-     * @param to receiver
-     * @param until simulated time
-     */
+    /** Holds all frames from one node to another until the given simulated time, and then delivers them together. */
     public void clog(int from, int to, long until) {
         links[from][to].cloggedUntil = until;
         notes.clog(from, to, until);
@@ -192,16 +151,12 @@ public final class SimNetwork {
         return scheduler.now() - link.lastHeard;
     }
 
-    /**
-     * Lets a script decide about each frame from now on.
-     *
-     * @param filter the decision
-     */
+    /** Adds a filter that can drop any frame sent from now on. */
     public void filter(Filter filter) {
         filters.add(filter);
     }
 
-    /** Forgets all filters. */
+    /** Removes all filters. */
     public void clearFilters() {
         filters.clear();
     }
@@ -212,25 +167,14 @@ public final class SimNetwork {
         notes.cut(from, to);
     }
 
-    /**
-     * Breaks the connections of two nodes: both are told, and they are made again as soon as they can be.
-     *
-     * @param a one end
-     * @param b the other end
-     */
+    /** Resets all connections between two nodes. Both are notified, and reconnect as soon as possible. */
     public void reset(int a, int b) {
         for (int lane = 0; lane < LANES; lane++) {
             reset(a, b, lane);
         }
     }
 
-    /**
-     * Breaks one connection of two nodes.
-     *
-     * @param a one end
-     * @param b the other end
-     * @param lane {@link #CONTROL} or {@link #BULK}
-     */
+    /** Resets the connection between two nodes on lane {@link #CONTROL} or {@link #BULK}. */
     public void reset(int a, int b, int lane) {
         if (pairs[lane][a][b].connected) {
             notes.reset(a, b, lane);
@@ -256,13 +200,7 @@ public final class SimNetwork {
         }
     }
 
-    /**
-     * Whether one direction is cut.
-     *
-     * @param from sender
-     * @param to receiver
-     * @return true if it is
-     */
+    /** Returns whether frames from one node to another are being dropped by {@link #cut}. */
     public boolean isCut(int from, int to) {
         return links[from][to].cut;
     }
@@ -279,10 +217,9 @@ public final class SimNetwork {
     }
 
     /**
-     * A node stopped. What it had under way is lost.
+     * Disconnects a stopped node and drops its frames in flight.
      *
-     * @param node its index
-     * @param silently true if the others are not told, as when the machine lost power
+     * @param silently whether the peers are not notified, as after a power loss
      */
     public void stopped(int node, boolean silently) {
         for (int other = 0; other < stations.size(); other++) {
@@ -301,7 +238,7 @@ public final class SimNetwork {
         Pair pair = pairs[lane][a][b];
         pair.connected = false;
         pair.epoch++;
-        // the next connection does not wait behind what was under way in this one
+        // Frames of the next connection must not queue behind those of this one.
         links[a][b].streams[lane] = new SimLink.Stream();
         links[b][a].streams[lane] = new SimLink.Stream();
     }
@@ -345,15 +282,7 @@ public final class SimNetwork {
         });
     }
 
-    /**
-     * Hands a frame to the network.
-     *
-     * @param from sender
-     * @param to receiver
-     * @param lane {@link #CONTROL} or {@link #BULK}
-     * @param frame bytes, not changed afterwards
-     * @return false if the link is at capacity
-     */
+    /** Sends a frame, which must not be modified afterwards. Returns false if the link is at capacity. */
     public boolean send(int from, int to, int lane, byte[] frame) {
         framesSent++;
         SimLink link = links[from][to];
@@ -384,11 +313,7 @@ public final class SimNetwork {
         return true;
     }
 
-    /**
-     * How many frames were sent.
-     *
-     * @return since the start
-     */
+    /** Returns how many frames were sent. */
     public long framesSent() {
         return framesSent;
     }

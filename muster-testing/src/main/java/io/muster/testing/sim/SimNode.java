@@ -49,15 +49,15 @@ public final class SimNode {
         world.groups().forEach(this::join);
     }
 
-    /** Takes part in a group. */
+    /** Adds a replica of the group to this node. */
     void join(SimGroup group) {
         replicas.join(group);
     }
 
     /**
-     * Position among the nodes.
+     * Returns the position of this node in the cluster.
      *
-     * @return from 0
+     * @return the index, starting at 0
      */
     public int index() {
         return index;
@@ -128,47 +128,47 @@ public final class SimNode {
     }
 
     /**
-     * Whether it runs and leads its first group.
+     * Returns whether this node is running and leads the first group.
      *
-     * @return true if it believes to be the leader
+     * @return true if the node considers itself the leader
      */
     public boolean leads() {
         return leads(0);
     }
 
     /**
-     * Whether it runs and leads a group.
+     * Returns whether this node is running and leads a group.
      *
      * @param group number of the group, from 0
-     * @return true if it believes to be the leader
+     * @return true if the node considers itself the leader
      */
     public boolean leads(int group) {
         return running() && replicas.get(group).status().role() == Role.LEADER;
     }
 
     /**
-     * The production node.
+     * Returns the production node that runs on this machine.
      *
-     * @return null while it does not run
+     * @return the node, or null while it is down
      */
     public @Nullable RunningNode node() {
         return run == null ? null : run.running();
     }
 
     /**
-     * Its state machine.
+     * Returns this node's state machine of a group.
      *
      * @param group number of the group, from 0
-     * @return null while it does not run
+     * @return the state machine, or null while the node is down
      */
     public @Nullable SimState state(int group) {
         return run == null ? null : run.state(group);
     }
 
     /**
-     * Stops all its threads for a while, as SIGSTOP does. Its peers notice nothing.
+     * Suspends all threads of this node, like SIGSTOP. Its connections stay open.
      *
-     * @param micros how long
+     * @param micros the duration of the pause
      */
     public void pause(long micros) {
         note("paused for " + micros / 1_000 + " ms");
@@ -266,7 +266,7 @@ public final class SimNode {
         }
     }
 
-    /** Starts unless it runs: recovers its log and takes part from then on. */
+    /** Schedules a start of this node, which recovers from its disk. Does nothing if the node is running. */
     public void start() {
         if (run != null && !running() && !stopping) {
             // The event loop has ended, so kill the process as a supervisor would.
@@ -328,7 +328,7 @@ public final class SimNode {
             world.speaking(this);
             node.close();
             world.speaking(null);
-            // its process lives on for a moment, and the last answers reach their callers
+            // Keep the process alive briefly, so that the last replies reach their callers.
             long linger = 10 * world.options().pace().handover();
             SimTask caller = SimTask.current();
             if (caller == null) {
@@ -366,7 +366,7 @@ public final class SimNode {
         return random;
     }
 
-    /** A short random wait: a hop between two threads. */
+    /** Returns a random latency, in microseconds, for a hand-off between two threads. */
     long hop() {
         return 1 + random.nextLong(world.options().pace().handover());
     }
@@ -399,8 +399,8 @@ public final class SimNode {
      * Calls the production node, as a caller in the same process does.
      *
      * @param <T> type of the answer
-     * @param call what to ask
-     * @return null if the node does not run, or stopped during the call
+     * @param call the operation to run on the node
+     * @return the result, or null if the node is down or crashed during the call
      */
     public <T> @Nullable T call(Function<RunningNode, T> call) {
         SimRun now = run;

@@ -111,9 +111,9 @@ public record SimOptions(
     }
 
     /**
-     * Election timeout.
+     * Returns the election timeout.
      *
-     * @return microseconds, without jitter
+     * @return the timeout in microseconds, without jitter
      */
     public long electionMicros() {
         return tickMicros * timing.electionTicks();

@@ -26,7 +26,10 @@ public final class SimRecovery {
         return keys;
     }
 
-    /** {@return whether the present cluster was forced, so that all nodes must join and know all addresses} */
+    /**
+     * {@return whether the current cluster was created by {@link #forceNewCluster}, so that nodes join it instead of
+     * bootstrapping}
+     */
     public boolean isForced() {
         return forced;
     }

@@ -47,10 +47,10 @@ final class SimReplica implements NodeView {
     private Status before = NOTHING;
     private @Nullable Input given;
     private long tick;
-    // whether a replica of the present run has been made
+    // Whether the replica has been created since the node last started.
     private boolean stepping;
     private boolean forgotten;
-    // What a restart may still find while the drop of the log is not durable.
+    // The journal from before the log was dropped. A restart may still recover it until the drop is durable.
     private @Nullable Journal beforeDrop;
 
     SimReplica(SimNode node, SimGroup group) {
@@ -68,24 +68,24 @@ final class SimReplica implements NodeView {
         return stepping;
     }
 
-    /** The node is about to start. */
+    /** Records that the node is starting and has not created this replica yet. */
     void starting() {
         stepping = false;
     }
 
-    /** Its group was deleted: the next start may find nothing of it. */
+    /** Records that the group was deleted, so that the next start may recover an empty log. */
     void forgotten() {
         forgotten = true;
     }
 
-    /** The node empties the log of a shard that it no longer holds. */
+    /** Records that the node is dropping the log of a shard that it no longer hosts. */
     void dropped() {
         stepping = false;
         beforeDrop = journal.copy();
         journal.become(new Journal(group.committed()));
     }
 
-    /** The cluster is replaced, so the last status says nothing about the next run. */
+    /** Discards the last status, which is meaningless after a restore or a forced new cluster. */
     void forgetStatus() {
         status = NOTHING;
         before = NOTHING;

@@ -36,7 +36,10 @@ final class SimReplicas {
         return staticReplicas.get(group);
     }
 
-    /** Returns the replica with an id of production. Nodes open their groups in different orders, and may lack some. */
+    /**
+     * Returns the replica with the given production group id. Nodes open their groups in different orders, and may lack
+     * some.
+     */
     SimReplica withId(int id) {
         for (int i = 0; i < ids.length; i++) {
             if (ids[i] == id) {

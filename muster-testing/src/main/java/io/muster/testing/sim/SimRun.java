@@ -88,7 +88,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         running = new RuntimeFactory(this).start(config, handlers, node.world().kinds(), schema, Storage.STANDARD);
     }
 
-    /** Takes the counters of the production node over into the counts of the world. */
+    /** Adds the node's count of deduplicated commands to the counters of the simulation. */
     void settle() {
         if (running != null) {
             running.metrics().forEach((metric, value) -> {
@@ -223,7 +223,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
         lock.unlock();
         try {
-            // A signal does not reach a task, so it polls.
+            // Condition signals do not wake a simulated task, so the task polls.
             park(condition, SimHost.onTask() ? Math.min(nanos, POLL_NANOS) : nanos);
         } finally {
             lock.lock();
@@ -305,7 +305,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         tasks.unpause();
     }
 
-    /** The log thread, if it has work that it is not through with. */
+    /** Returns the log worker if it is about to process pending writes, otherwise null. */
     @Nullable
     SimWorker busyLog() {
         SimOptions.Pace pace = node.world().options().pace();
@@ -333,7 +333,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
     }
 
-    /** Whether the loop has come to its end. */
+    /** Returns whether the event loop has ended. */
     boolean over() {
         return loop != null && !loop.alive();
     }
@@ -366,7 +366,10 @@ final class SimRun implements NodeEnvironment, StepObserver {
                 : node.slowness().pausedUntil();
     }
 
-    /** The simulator compares all replicas itself, and fails the test at the first difference. */
+    /**
+     * Returns whether nodes check each other for divergence. By default they do not, because the simulator compares all
+     * replicas itself.
+     */
     @Override
     public boolean comparesReplicas() {
         return Boolean.getBoolean("muster.sim.divergence");

@@ -21,7 +21,7 @@ public final class SimScheduler implements InstantSource {
     private boolean inEvent;
 
     /**
-     * Starts at time 0.
+     * Creates a scheduler at time 0.
      *
      * @param random source of the order of simultaneous events
      */
@@ -29,20 +29,12 @@ public final class SimScheduler implements InstantSource {
         this.random = random;
     }
 
-    /**
-     * Present time.
-     *
-     * @return microseconds since the start
-     */
+    /** Returns the virtual time, in microseconds since the start. */
     public long now() {
         return now;
     }
 
-    /**
-     * How many events have run.
-     *
-     * @return since the start
-     */
+    /** Returns how many events have run. */
     public long ran() {
         return ran;
     }
@@ -65,20 +57,20 @@ public final class SimScheduler implements InstantSource {
     /**
      * Sets a time limit after which any wait throws {@link AssertionError}. Does not affect the events.
      *
-     * @param time in microseconds
+     * @param time the limit, in microseconds since the start
      */
     public void endAt(long time) {
         end = time;
     }
 
-    /** Fails if an end was set, and it has passed or the thread was interrupted. */
+    /** Fails if a time limit is set and either it has passed or the thread was interrupted. */
     public void demandTimeLeft() {
         if (end != Long.MAX_VALUE && (now > end || Thread.currentThread().isInterrupted())) {
             throw new AssertionError("this simulation has exceeded its time limit");
         }
     }
 
-    /** Runs a check; what it throws ends the simulation after the present event. */
+    /** Runs a check. If it throws, the simulation fails after the current event. */
     void guarded(Runnable check) {
         try {
             check.run();
@@ -90,7 +82,7 @@ public final class SimScheduler implements InstantSource {
     /**
      * Fails the simulation after the current event. Use this where a thrown exception would be swallowed.
      *
-     * @param failure thrown by {@link #runNext}
+     * @param failure the exception that {@link #runNext} will throw
      */
     public void fail(RuntimeException failure) {
         if (broken == null) {
@@ -99,10 +91,8 @@ public final class SimScheduler implements InstantSource {
     }
 
     /**
-     * Runs the next event if it is due by a time; otherwise only the time passes.
-     *
-     * @param until latest time
-     * @return false when there is nothing more up to that time, which is then the present one
+     * Runs the next event and returns true if one is due by {@code until}. Otherwise advances the clock to that time
+     * and returns false.
      */
     public boolean runNext(long until) {
         if (inEvent) {
@@ -132,7 +122,7 @@ public final class SimScheduler implements InstantSource {
     /** Runs all events up to the given time. */
     public void runUntil(long time) {
         while (runNext(time)) {
-            // each event checks its invariants itself
+            // Each event runs its own invariant checks.
         }
     }
 }

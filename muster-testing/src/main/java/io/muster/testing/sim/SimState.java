@@ -13,13 +13,7 @@ public interface SimState extends CommandHandler {
     /** Creates the state machine of an incarnation. */
     @FunctionalInterface
     interface Factory {
-        /**
-         * Makes an empty state.
-         *
-         * @param node whose state it will be
-         * @param group number of the group, from 0
-         * @return the state before the first entry
-         */
+        /** Creates the empty state machine of a node for a group, numbered from 0. */
         SimState fresh(SimNode node, int group);
     }
 }

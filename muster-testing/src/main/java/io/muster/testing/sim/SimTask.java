@@ -21,7 +21,7 @@ final class SimTask extends Thread {
     private final Runnable body;
     private final Semaphore turn = new Semaphore(0);
     private final Semaphore yielded = new Semaphore(0);
-    // Counts the turns, so that an event planned for an earlier wait has no effect.
+    // The number of times this task has been resumed. Used to ignore wake-ups scheduled for an earlier wait.
     private long turns;
     private boolean woken;
     private boolean held;
@@ -70,14 +70,14 @@ final class SimTask extends Thread {
         }
     }
 
-    /** Gives up the turn until the task is woken or the time has passed. Called by the task. */
+    /** Yields to the scheduler until the task is woken or the time has passed. Called by the task. */
     void park(long micros) {
         checkAlive();
         planTurn(micros);
         park();
     }
 
-    /** Gives up the turn until the task is woken. Called by the task. */
+    /** Yields to the scheduler until the task is woken. Called by the task. */
     void park() {
         checkAlive();
         yielded.release();
@@ -99,7 +99,10 @@ final class SimTask extends Thread {
         throw new SimCrash("a call of a task that outlasted its process");
     }
 
-    /** Ends the current wait after a thread hand-off. A task that has the turn checks its condition before it waits. */
+    /**
+     * Schedules a waiting task to resume after a thread hand-off delay. A running task needs no wake-up, because it
+     * checks its condition before it waits.
+     */
     void wake() {
         if (!woken && !hasTurn && !ended && !killed) {
             woken = true;
@@ -107,7 +110,7 @@ final class SimTask extends Thread {
         }
     }
 
-    /** Plans the turn again that a pause has withheld. */
+    /** Schedules the task to resume if a pause of its node has held it back. */
     void unpause() {
         if (held) {
             planTurn(node.hop());
@@ -137,7 +140,10 @@ final class SimTask extends Thread {
         }
     }
 
-    /** Unwinds the task now. A task that has ended its own process is unwound by its next call. */
+    /**
+     * Terminates the task by making its current wait throw {@link SimCrash}. A task that has ended its own process gets
+     * the error at its next call.
+     */
     void kill() {
         killed = true;
         if (!hasTurn && !ended && !abandoned) {
@@ -197,7 +203,7 @@ final class SimTask extends Thread {
         return failure;
     }
 
-    /** Delivers the interrupt with the task's next turn, so that its effect does not depend on real time. */
+    /** Delivers the interrupt when the task next resumes, so that its effect does not depend on real time. */
     @Override
     public void interrupt() {
         if (current() == this) {

@@ -20,7 +20,7 @@ final class SimTasks {
     private final SimRun incarnation;
     private final SimNode node;
     private final Set<SimTask> tasks = new LinkedHashSet<>();
-    // Short jobs reuse their threads, because starting one costs more than most jobs.
+    // The idle threads, which short jobs reuse because starting a thread costs more than most jobs.
     private final ArrayDeque<SimTask> idle = new ArrayDeque<>();
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
@@ -75,7 +75,7 @@ final class SimTasks {
         }
     }
 
-    /** Passes a crash on, and fails the test on a failed assertion. Any other failure is about to be logged. */
+    /** Rethrows a simulated crash, and fails the test on a failed assertion. The caller logs any other failure. */
     void rethrowIfFatal(Throwable failure) {
         if (failure instanceof SimCrash crash) {
             throw crash;
@@ -100,7 +100,7 @@ final class SimTasks {
         tasks.remove(task);
     }
 
-    /** Unwinds all tasks, because their process has ended. */
+    /** Terminates all tasks, because their process has ended. */
     void kill() {
         List.copyOf(tasks).forEach(SimTask::kill);
     }
@@ -109,7 +109,7 @@ final class SimTasks {
         tasks.forEach(SimTask::unpause);
     }
 
-    /** Waits for at most a time, and may return early. */
+    /** Waits for at most the given virtual time, and may return early. */
     void park(long nanos) {
         long micros = node.clock().micros(nanos);
         SimTask task = SimTask.current();

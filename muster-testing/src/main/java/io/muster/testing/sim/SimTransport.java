@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SimTransport implements Transport {
     /** A network event that has not been polled yet. */
     private sealed interface Event {
-        @SuppressWarnings("ArrayRecordComponent") // never compared
+        @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
         record Frame(int from, int lane, byte[] bytes) implements Event {}
 
         record Connection(int peer, int lane, boolean made) implements Event {}
@@ -41,7 +41,7 @@ final class SimTransport implements Transport {
     private final SimRun run;
     private final TransportConfig config;
     private Set<Long> known = Set.of();
-    // The current addresses without a node id, and those that have not answered yet.
+    // The configured peer addresses that have no node id. {@code asked} holds those that have not answered a probe yet.
     private Set<PeerAddress> unnamed = Set.of();
     private final Set<PeerAddress> asked = new HashSet<>();
     private final SimNode node;

@@ -86,7 +86,7 @@ final class SimWorker implements Worker {
     }
 
     private void wakeBySelf(long time) {
-        // the clock of a node is finer than the time of the simulation
+        // Allow 1 microsecond for rounding, because a node's clock counts nanoseconds.
         if (timerAt <= time + 1) {
             return;
         }

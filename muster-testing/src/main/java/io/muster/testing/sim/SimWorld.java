@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The root object of one simulation, created from a seed. Two worlds with the same seed and scenario produce the same
  * events.
  */
-@SuppressWarnings("EnumOrdinal") // an index into our own array, never written
+@SuppressWarnings("EnumOrdinal") // The ordinal only indexes a private array and is never stored.
 public final class SimWorld {
     private final SimOptions options;
     private final long seed;
@@ -38,13 +38,7 @@ public final class SimWorld {
     private Map<String, Supplier<CommandHandler>> kinds = Map.of();
     private boolean calm;
 
-    /**
-     * Makes the nodes, none of which runs yet.
-     *
-     * @param seed of all randomness
-     * @param options what the cluster is made of
-     * @param states makes the state machines of each run
-     */
+    /** Creates the nodes without starting them. {@code states} creates their state machines at each start. */
     public SimWorld(long seed, SimOptions options, SimState.Factory states) {
         this.seed = seed;
         this.options = options;
@@ -67,20 +61,11 @@ public final class SimWorld {
         }
     }
 
-    /**
-     * Seed of this world.
-     *
-     * @return the seed
-     */
     public long seed() {
         return seed;
     }
 
-    /**
-     * A random source of its own for one concern.
-     *
-     * @return split from the seed
-     */
+    /** Returns a new, independent random source derived from the seed. */
     public SplittableRandom random() {
         return root.split();
     }
@@ -140,29 +125,17 @@ public final class SimWorld {
         return atlas;
     }
 
-    /**
-     * The groups of all nodes.
-     *
-     * @return at least one
-     */
+    /** Returns the static Raft groups of the cluster. */
     public List<SimGroup> groups() {
         return groups;
     }
 
-    /**
-     * What the first group has committed.
-     *
-     * @return the longest log reported as committed by any node
-     */
+    /** Returns the longest log of the first group that any node has reported as committed. */
     public CommittedLog committed() {
         return groups.getFirst().committed();
     }
 
-    /**
-     * How many checks of invariants have run.
-     *
-     * @return in all groups
-     */
+    /** Returns how many checks of invariants have run. */
     public long checks() {
         return groups.stream()
                 .map(SimGroup::checkers)
@@ -175,30 +148,17 @@ public final class SimWorld {
         calm = true;
     }
 
-    /**
-     * Whether faults are over.
-     *
-     * @return true after {@link #calm}
-     */
+    /** Returns whether the fault phase has ended. */
     public boolean isCalm() {
         return calm;
     }
 
-    /**
-     * The nodes.
-     *
-     * @return in the order of their index
-     */
+    /** Returns all nodes, ordered by index. */
     public List<SimNode> nodes() {
         return nodes;
     }
 
-    /**
-     * One node.
-     *
-     * @param index from 0
-     * @return the node
-     */
+    /** Returns the node with the given zero-based index. */
     public SimNode node(int index) {
         return nodes.get(index);
     }
@@ -214,7 +174,7 @@ public final class SimWorld {
         scheduler.runUntil(end);
     }
 
-    /** Index of the node with a key. */
+    /** Returns the index of the node with a key. */
     int indexOf(long key) {
         for (int i = 0; i < keys.length; i++) {
             if (keys[i] == key) {
@@ -224,11 +184,7 @@ public final class SimWorld {
         throw new IllegalArgumentException("no node has the key " + key);
     }
 
-    /**
-     * Lets groups be created at run time; before a node starts.
-     *
-     * @param factories makes the state of a group, by kind
-     */
+    /** Sets the state machine factories, by kind, for groups created at run time. Call before any node starts. */
     public void kinds(Map<String, Supplier<CommandHandler>> factories) {
         kinds = Map.copyOf(factories);
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Trace {
     private static final int OF_EACH = 10;
-    // a power of two
+    // The number of events kept per node, which must be a power of two.
     private static final int KEPT =
             2 * Integer.highestOneBit(Math.max(500, Integer.getInteger("muster.sim.shown", 150)));
 
@@ -41,7 +41,7 @@ public final class Trace {
         void heard(String who, Object what);
     }
 
-    // one for each node, and the last for the network and the faults
+    // The ring buffers of recent events: one per node, followed by one for the network and the faults.
     private final Ring[] rings;
     private final Map<Long, String> names = new TreeMap<>();
     private long number;
@@ -56,26 +56,17 @@ public final class Trace {
         }
     }
 
-    /**
-     * Names a node in the report.
-     *
-     * @param key number by which messages know it
-     * @param name what to show for it
-     */
+    /** Sets the name that reports show in place of a node key. */
     public void name(long key, String name) {
         names.put(key, name);
     }
 
-    /**
-     * Adds a fact to the hash.
-     *
-     * @param fact any number that must be the same in each run of the seed
-     */
+    /** Adds a value to the hash. The value must be the same in every run of the seed. */
     public void mix(long fact) {
         hash = (Long.rotateLeft(hash, 23) ^ fact) * 0x9E3779B97F4A7C15L;
     }
 
-    /** Adds a step of a replica to the hash: what it was given, and what became of it. */
+    /** Adds the input type and the resulting status of a replica's step to the hash. */
     void step(long now, int node, Input input, Status status) {
         mix(now << 8 ^ (long) node << 4 ^ numberOf(input));
         mix(status.term() << 40 ^ status.commit() << 20 ^ status.last() << 2 ^ numberOf(status.role()));
@@ -113,22 +104,12 @@ public final class Trace {
         };
     }
 
-    /**
-     * Hash of everything so far.
-     *
-     * @return 64 bits
-     */
+    /** Returns the hash of all events so far. */
     public long hash() {
         return hash ^ hash >>> 29;
     }
 
-    /**
-     * Keeps an event for the report.
-     *
-     * @param time when
-     * @param node index of the node
-     * @param event an input, an effect or a text
-     */
+    /** Records an input, an effect or a text for the failure report, under the node with the given index. */
     public void note(long time, int node, Object event) {
         Ring ring = rings[node];
         int at = ring.count++ & (KEPT - 1);
@@ -164,10 +145,9 @@ public final class Trace {
     }
 
     /**
-     * The last events in order of time, one column per node and one for the network and the faults.
+     * Returns a table of the last events in time order, with a column per node and one for the network and the faults.
      *
      * @param lines number of events; the last events of a node that has none among them are added
-     * @return a table
      */
     public String columns(int lines) {
         List<Line> all = new ArrayList<>();

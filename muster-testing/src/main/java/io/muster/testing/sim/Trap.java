@@ -34,7 +34,7 @@ final class Trap {
         return true;
     }
 
-    /** What becomes of the disk of the machine that has just stopped. */
+    /** Returns the effect of the current crash on unsynced writes: the planned effect, or else a random one. */
     SimDisk.Loss loss() {
         SimDisk.Loss planned = loss;
         loss = null;

@@ -19,7 +19,7 @@ public record Weather(
         int doublePermille,
         boolean ordered,
         int capacity) {
-    /** A quiet local network. */
+    /** A fast local network without faults. */
     public static final Weather FAIR = new Weather(100, 400, 0, 0, 0, true, 10_000);
 
     String text() {
@@ -34,12 +34,7 @@ public record Weather(
                 capacity);
     }
 
-    /**
-     * The same network, but a share of the frames vanishes.
-     *
-     * @param permille frames out of a thousand
-     * @return the weather
-     */
+    /** Returns a copy that loses the given number of frames per thousand. */
     public Weather losing(int permille) {
         return new Weather(delayMin, delaySpread, tailPermille, permille, doublePermille, ordered, capacity);
     }

@@ -20,7 +20,7 @@ final class Directories {
         }
     }
 
-    /** Copies what the next process would find if this one were killed now. */
+    /** Copies a directory in its current state, as a killed process would leave it. */
     static Path copy(Path from, Path to) {
         try (Stream<Path> all = Files.walk(from)) {
             List<Path> files = all.filter(each -> !each.equals(from)).toList();
@@ -34,9 +34,9 @@ final class Directories {
         }
     }
 
-    /** Flips a bit in the file that holds these bytes; false if none does. */
+    /** Flips a bit in the first file that contains the given bytes, or returns false if no file does. */
     static boolean flip(Path directory, byte[] some) {
-        // one character for each byte
+        // ISO 8859-1 maps each byte to one character.
         String wanted = new String(some, StandardCharsets.ISO_8859_1);
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {

@@ -49,7 +49,7 @@ final class LogDamageCheck {
                         new Write.Append(1, 2L * i, Entries.of(i, i, 1, PAYLOAD)), Entries.vote(1, 2L * i + 1, i, 5)));
                 log.force();
             }
-            // without this, damage to the last write is indistinguishable from a torn write
+            // Without this, damage to the last write is indistinguishable from a torn write.
             log.mark();
             Directories.copy(live, check.original);
         }

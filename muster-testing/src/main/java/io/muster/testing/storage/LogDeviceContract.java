@@ -33,7 +33,7 @@ public abstract class LogDeviceContract {
     private static final int CHUNK = 4 << 10;
 
     @TempDir
-    @SuppressWarnings("NullAway.Init") // JUnit sets it
+    @SuppressWarnings("NullAway.Init") // Injected by JUnit.
     private Path temp;
 
     /** Constructor for subclasses. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * against a bug that would let a node vote twice.
  */
 abstract class LogRules {
-    /** Opens the log of one of the directories of a test. */
+    /** Opens the log in the named subdirectory of the test's temporary directory. */
     abstract LogStore open(String name);
 
     @Test
@@ -68,7 +68,10 @@ abstract class LogRules {
         refuses(new Write.SaveHardState(1, 9, new HardState(3, 0, 6)));
     }
 
-    /** Five entries of term 2 of which three are committed, and a vote in term 2; then what must be refused. */
+    /**
+     * Asserts that a write is rejected by a log with five entries of term 2, three of them committed, and a vote in
+     * term 2.
+     */
     private void refuses(Write wrong) {
         try (LogStore log = open("a")) {
             log.write(List.of(

@@ -49,7 +49,7 @@ public abstract class LogStoreContract extends LogRules {
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
 
     @TempDir
-    @SuppressWarnings("NullAway.Init") // JUnit sets it
+    @SuppressWarnings("NullAway.Init") // Injected by JUnit.
     private Path temp;
 
     /** Constructor for subclasses. */
@@ -91,7 +91,7 @@ public abstract class LogStoreContract extends LogRules {
         return Directories.make(temp.resolve(name));
     }
 
-    /** What the next process finds if this one is killed now. */
+    /** Simulates a crash and restart by opening a copy of the log's current files. */
     private LogStore killed(String next) {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");
         Directories.copy(directory("a"), temp.resolve(next));

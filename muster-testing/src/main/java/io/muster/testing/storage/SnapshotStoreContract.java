@@ -45,7 +45,7 @@ public abstract class SnapshotStoreContract {
     private static final int LARGE = 9 * MIB + 4711;
 
     @TempDir
-    @SuppressWarnings("NullAway.Init") // JUnit sets it
+    @SuppressWarnings("NullAway.Init") // Injected by JUnit.
     private Path temp;
 
     /** Constructor for subclasses. */
@@ -87,7 +87,7 @@ public abstract class SnapshotStoreContract {
         return Directories.make(temp.resolve(name));
     }
 
-    /** What the next process finds if this one is killed now. */
+    /** Simulates a crash and restart by opening a copy of the store's current files. */
     private SnapshotStore killed(String next) {
         Directories.copy(directory("a"), temp.resolve(next));
         return open(next);
@@ -107,7 +107,7 @@ public abstract class SnapshotStoreContract {
         return new SnapshotContent(all.length, (int) sum.getValue());
     }
 
-    /** A snapshot whose content follows from its index. */
+    /** Writes and commits a snapshot whose content is derived from its index. */
     private static void take(SnapshotStore store, int group, long index, int bytes) {
         try (SnapshotWriter writer = store.write(group, mark(index))) {
             writer.write(content(index, bytes), 0, bytes);

@@ -43,7 +43,7 @@ public record Absence(String node, int writes) implements Nemesis {
         Matcher fetched = FETCHED.matcher(victim.firstLine(SNAPSHOT).orElse(""));
         Scene.demand(fetched.find(), "node " + node + " did not fetch a snapshot: " + writes + " writes are too few");
         long covered = Long.parseLong(fetched.group(1));
-        // A status that meets a running batch repeats the index of the previous status.
+        // While a batch is being applied, the status repeats the previous applied index.
         Await.until(
                 "node " + node + " has applied entries after " + covered, PATIENCE, () -> applied(victim) > covered);
         long applied = applied(victim);

@@ -15,7 +15,9 @@ import java.nio.file.Path;
  * @param part position of the bit, from 0 for the first byte of the log to 1 for the last
  */
 public record FlippedBit(double part) implements Nemesis {
-    /** Fraction of the log before which later batches prove every batch durable. */
+    /**
+     * The leading fraction of the log in which damage must be detected, because later writes show that it was durable.
+     */
     private static final double PROVEN = 0.5;
 
     @Override

@@ -27,7 +27,7 @@ public record Kill(Target target) implements Nemesis {
         return new Strike.Happened(victim.id() + " ended by SIGKILL" + (led ? " as leader" : ""));
     }
 
-    /** Kills a node that runs, and makes sure that it was this signal that ended it. */
+    /** Kills a running node and verifies that SIGKILL caused its exit. */
     static void kill(NodeProcess victim) {
         Scene.demand(victim.alive(), "node " + victim.id() + " had exited before it was killed");
         victim.kill();

@@ -21,7 +21,7 @@ final class SegmentBytes {
         this.bytes = bytes;
     }
 
-    /** The newest one that holds more than its header; a spare may follow it. */
+    /** Returns the newest segment that holds more than its header, skipping any preallocated segment. */
     static SegmentBytes newest(NodeProcess node) {
         try (Stream<Path> files = Files.list(node.data().resolve("log"))) {
             List<Path> segments = files.filter(file -> file.toString().endsWith(".seg"))
@@ -61,7 +61,7 @@ final class SegmentBytes {
         return at;
     }
 
-    /** Whether a directory holds the file with these bytes. */
+    /** Returns whether the directory contains an identical copy of this segment. */
     boolean isIn(Path directory) {
         Path other = directory.resolve(file.getFileName());
         try {
@@ -71,7 +71,7 @@ final class SegmentBytes {
         }
     }
 
-    /** Flips one bit, here and in the file. */
+    /** Flips one bit, both in memory and in the file. */
     void flip(int offset, int bit) {
         bytes[offset] ^= (byte) (1 << bit);
         try {
