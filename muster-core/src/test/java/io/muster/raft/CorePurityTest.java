@@ -22,7 +22,7 @@ import java.util.Set;
  */
 @AnalyzeClasses(packages = "io.muster.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class CorePurityTest {
-    /** The last two are named by compiled records, switches and lambdas. */
+    /** The packages that the core may use. The last two are referenced by compiled records, switches and lambdas. */
     private static final Set<String> PACKAGES = Set.of(
             "java.lang",
             "java.util",
@@ -90,7 +90,10 @@ class CorePurityTest {
         });
     }
 
-    /** By owner and name: a rule that names only the varargs form would miss {@code Set.of(a, b)}. */
+    /**
+     * Returns whether an access is nondeterministic. Matches by owner and name, because a rule for only the varargs
+     * form would miss {@code Set.of(a, b)}.
+     */
     private static boolean differs(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getFullName();
         String name = access.getTarget().getName();

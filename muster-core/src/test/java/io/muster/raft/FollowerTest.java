@@ -56,7 +56,7 @@ class FollowerTest {
     }
 
     @Test
-    void theHintSkipsWholeTermsThatTheLeaderCannotHave() {
+    void aRejectionHintSkipsTermsThatTheLeaderCannotHave() {
         Probe follower = new Probe(1, Probe.log(4, 0, 1, 1, 2, 2, 2), 1, 2, 3);
         Message.AppendReply reply = messages(
                         follower.receive(append(4, new EntryId(5, 1), 0)), Message.AppendReply.class)
@@ -123,7 +123,7 @@ class FollowerTest {
     }
 
     @Test
-    void commitsOnlyWhatItHasVerifiedWithThisLeader() {
+    void commitsOnlyEntriesKnownToMatchTheCurrentLeader() {
         // MU14: min(leader commit, own last index) commits a divergent entry
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1, 2, 3);
         follower.receive(append(3, new EntryId(1, 1), 3));
@@ -144,7 +144,7 @@ class FollowerTest {
     }
 
     @Test
-    void aLateReportOfOverwrittenEntriesDoesNotCount() {
+    void aLateDurabilityReportForOverwrittenEntriesIsIgnored() {
         // etcd: append ABA race
         Probe follower = new Probe(1, Probe.log(1, 0, 1), 1, 2, 3);
         List<Effect> first = follower.receive(append(1, new EntryId(1, 1), 0, entry(2, 1)));
@@ -159,7 +159,7 @@ class FollowerTest {
     }
 
     @Test
-    void reportsMayComeOutOfOrder() {
+    void durabilityReportsMayArriveOutOfOrder() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         follower.receive(append(1, new EntryId(1, 1), 0, entry(2, 1)));
@@ -225,7 +225,7 @@ class FollowerTest {
         assertEquals(2, follower.replica.status().applied());
     }
 
-    /** Ticks from the loss of the leader 3 until this voter asks for votes. */
+    /** Returns the number of ticks between the loss of leader 3 and this voter's first vote request. */
     private static int patience(long self, int group) {
         Probe follower = new Probe(
                 new ReplicaConfig(

@@ -75,7 +75,7 @@ class GroupTest {
     }
 
     @Test
-    void randomCrashesLossAndPartitionsNeverSplitTheHistory() {
+    void logsNeverDivergeUnderRandomCrashesLossAndPartitions() {
         int committed = 0;
         for (long seed = 0; seed < 120; seed++) {
             ToyGroup group = new ToyGroup(seed % 3 == 0 ? 5 : 3, seed);
@@ -108,7 +108,7 @@ class GroupTest {
     /** Runs 3 to 7 voters with learners, transfers and snapshots while nodes crash and links break. */
     @Test
     @Tag("deep")
-    void changesOfTheMembersNeverSplitTheHistory() {
+    void logsNeverDivergeUnderMembershipChanges() {
         int committed = 0;
         int begun = 0;
         for (long seed = 0; seed < 200; seed++) {

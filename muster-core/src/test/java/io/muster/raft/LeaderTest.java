@@ -76,7 +76,7 @@ class LeaderTest {
     }
 
     @Test
-    void goesBackByTermsWhenLogsDiffer() {
+    void backtracksByWholeTermsWhenLogsDiverge() {
         long[] terms = new long[1_000];
         java.util.Arrays.fill(terms, 1);
         java.util.Arrays.fill(terms, 400, 1_000, 5);
@@ -108,7 +108,9 @@ class LeaderTest {
         return index == 0 ? 0 : index <= 400 ? 1 : 5;
     }
 
-    /** The entries are not in memory after the start, so the leader may have to read them before it can probe. */
+    /**
+     * Returns the previous index of the leader's probe, first answering any request to read old entries from storage.
+     */
     private static long probedPrev(Probe leader, List<Effect> effects) {
         List<Effect> sent = effects;
         for (Effect.Fetch fetch : only(effects, Effect.Fetch.class)) {
@@ -119,7 +121,7 @@ class LeaderTest {
     }
 
     @Test
-    void aLateRejectionDoesNotRewindWhatMatched() {
+    void aLateRejectionDoesNotLowerTheMatchIndex() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.step(propose(1, 2, 3));
@@ -129,7 +131,7 @@ class LeaderTest {
     }
 
     @Test
-    void pipelinesInsideItsWindow() {
+    void pipelinesAppendsWithinTheFlowControlWindow() {
         ReplicationLimits two = new ReplicationLimits(1 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 10);
         Probe leader = new Probe(1, Restored.empty(), two, 1, 2, 3).lead(2);
         leader.receive(leader.ack(2, 1));
@@ -208,7 +210,7 @@ class LeaderTest {
 
     @Test
     @Tag("S23")
-    void anAcknowledgementOfAnEarlierTermCountsForNothing() {
+    void anAcknowledgementOfAnEarlierTermIsIgnored() {
         Probe leader = new Probe(1, Probe.log(5, 0, 1, 5), 1, 2, 3).lead(2);
         assertEquals(6, leader.replica.status().term());
         leader.receive(new Message.AppendReply(GROUP, 2, 1, 5, 1, true, 3, EntryId.ZERO));

@@ -38,7 +38,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLeaseStartsWhenItsRoundIsSent() {
+    void aLeaseStartsWhenItsHeartbeatRoundIsSent() {
         long sent = leader.now();
         lease(15);
         assertEquals(new Lease(sent + LEASE, 1), leader.replica.lease());
@@ -55,7 +55,7 @@ class LeaseTest {
     }
 
     @Test
-    void heartbeatsAreBindingOnlyAfterALeaseRead() {
+    void heartbeatsRequestALeaseOnlyAfterALeaseRead() {
         assertFalse(beat(leader.step(new Input.ReadAsked(4))).binding());
         lease(0);
         assertTrue(beat(leader.tick(10)).binding(), "for a while");
@@ -66,7 +66,7 @@ class LeaseTest {
     }
 
     @Test
-    void aReplyToANonBindingRoundGrantsNoLease() {
+    void aReplyToAnOrdinaryHeartbeatGrantsNoLease() {
         leader.step(new Input.ReadAsked(5, true));
         leader.tick(TIMING.electionTicks() / 2);
         leader.receive(leader.ack(2, 1));
@@ -78,7 +78,7 @@ class LeaseTest {
     }
 
     @Test
-    void aFollowerReadNeedsNoRoundDuringALease() {
+    void aFollowerReadNeedsNoHeartbeatRoundDuringALease() {
         lease(0);
         Message.ReadIndex question = new Message.ReadIndex(GROUP, 3, 1, 1, 70, true);
         List<Effect> within = leader.receive(question);
@@ -92,7 +92,7 @@ class LeaseTest {
     }
 
     @Test
-    void aReadOfTheLeaderItselfAlwaysStartsARound() {
+    void aLocalReadRequestOnTheLeaderAlwaysStartsAHeartbeatRound() {
         lease(0);
         List<Effect> asked = leader.step(new Input.ReadAsked(6, true));
         assertTrue(
@@ -119,7 +119,7 @@ class LeaseTest {
     }
 
     @Test
-    void aSingleVoterHasALeaseWithoutARound() {
+    void aSingleVoterHasALeaseWithoutHeartbeats() {
         Probe single = new Probe(1, Restored.empty(), TIMING, 1);
         single.tick(30);
         single.sync();
@@ -128,7 +128,7 @@ class LeaseTest {
     }
 
     @Test
-    void noHeartbeatIsBindingWhenLeasesAreDisabled() {
+    void noHeartbeatRequestsALeaseWhenLeasesAreDisabled() {
         Probe plain = Probe.fresh(1).lead(2);
         plain.receive(plain.ack(2, 1));
         Message.Heartbeat round = beat(plain.step(new Input.ReadAsked(5, true)));
@@ -150,7 +150,7 @@ class LeaseTest {
     }
 
     @Test
-    void aBoundVoterWithholdsItsVoteAfterLosingTheLeaderConnection() {
+    void aVoterKeepsItsLeasePromiseAfterLosingTheLeaderConnection() {
         Probe voter = bound();
         voter.step(new Input.PeerUnreachable(2));
         for (int i = 1; i < BINDING; i++) {
@@ -169,7 +169,7 @@ class LeaseTest {
     }
 
     @Test
-    void aBoundVoterStaysBoundInALaterTerm() {
+    void aVoterKeepsItsLeasePromiseInALaterTerm() {
         Probe voter = bound();
         voter.receive(new Message.HeartbeatReply(GROUP, 3, 1, 8, 0, 0, 0));
         assertEquals(8, voter.replica.status().term());
@@ -213,14 +213,14 @@ class LeaseTest {
     }
 
     @Test
-    void aBoundVoterFollowsATransferAtOnce() {
+    void aVoterVotesForATransferTargetDespiteItsLeasePromise() {
         Probe voter = bound();
         voter.receive(new Message.Vote(GROUP, 3, 1, 6, false, 7, new EntryId(9, 4), true));
         assertTrue(messages(voter.sync(), Message.VoteReply.class).getFirst().granted());
     }
 
     @Test
-    void aBoundVoterCampaignsAtOnceIfTheLeaderSaysSo() {
+    void aTransferTargetCampaignsDespiteItsLeasePromise() {
         Probe voter = bound();
         voter.receive(new Message.TimeoutNow(GROUP, 2, 1, 5, new EntryId(1, 4)));
         assertEquals(2, messages(voter.sync(), Message.Vote.class).size());

@@ -8,9 +8,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class LogTailTest {
-    /** What the tail gives is always the end of the log, whatever was appended, cut, forgotten and compacted before. */
+    /**
+     * The entries in memory must be a suffix of the log after any sequence of appends, truncations, evictions and
+     * compactions.
+     */
     @Test
-    void holdsTheEndOfTheLogAndNothingBelowItsBase() {
+    void holdsASuffixOfTheLogAndNoCompactedEntries() {
         SplittableRandom random = new SplittableRandom(5);
         for (int round = 0; round < 200; round++) {
             LogTail tail = new LogTail(new TermRuns(), 40 * 34);
@@ -64,7 +67,7 @@ class LogTailTest {
     }
 
     @Test
-    void aLogThatDoesNotHoldTheBaseKeepsNoEntryInMemory() {
+    void compactingToAnEntryNotInTheLogEvictsAllEntries() {
         LogTail tail = new LogTail(new TermRuns(), 1000);
         for (int i = 1; i <= 5; i++) {
             tail.append(Probe.entry(i, 1));

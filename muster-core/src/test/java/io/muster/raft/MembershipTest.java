@@ -26,7 +26,7 @@ class MembershipTest {
     }
 
     @Test
-    void aChangeOfVotersIsJointUntilItIsSettled() {
+    void aVoterChangeUsesAJointConfigurationUntilItCompletes() {
         Membership before = Membership.ofVoters(1, 2, 3);
         Membership joint = before.with(List.of(
                 new Change(4, Standing.VOTER, text("n4")), change(1, Standing.GONE), change(2, Standing.LEARNER)));

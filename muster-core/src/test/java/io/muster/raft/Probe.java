@@ -37,12 +37,12 @@ final class Probe {
         step(new Input.Tick(now));
     }
 
-    /** Three voters 1, 2, 3; an empty log in term 0. */
+    /** Creates a replica of a group with voters 1, 2 and 3, with an empty log in term 0. */
     static Probe fresh(long self) {
         return new Probe(self, Restored.empty(), 1, 2, 3);
     }
 
-    /** A log with these terms, one entry each, everything durable, nothing committed. */
+    /** Returns a durable, uncommitted log with one entry for each of the given terms. */
     static Restored log(long term, long votedFor, long... terms) {
         TermRuns runs = new TermRuns();
         for (int i = 0; i < terms.length; i++) {
@@ -76,7 +76,7 @@ final class Probe {
         return now;
     }
 
-    /** All writes so far become durable. */
+    /** Reports all writes so far as durable and returns the effects. */
     List<Effect> sync() {
         return step(new Input.Persisted(written));
     }
@@ -90,7 +90,7 @@ final class Probe {
         return all;
     }
 
-    /** Makes this replica the leader of the next term with the vote of one other; its no-op is durable here. */
+    /** Elects this replica in the next term with the given voter's vote, and makes its no-op entry durable. */
     Probe lead(long voter) {
         Message.Vote pre = campaign();
         Message.Vote vote = firstVote(concat(

@@ -13,7 +13,7 @@ class ProgressTest {
     private final Progress progress = new Progress(2, SMALL, 1, 0);
 
     @Test
-    void theBytesOfALostConnectionAreForgotten() {
+    void probingAfterALostConnectionFreesTheInflightWindow() {
         // etcd-io/raft e419ba5: a full window that was never emptied stalled the follower for ever
         progress.matched(0, 0);
         progress.sent(1, 1_000);
@@ -25,7 +25,7 @@ class ProgressTest {
 
     /** After a slow snapshot transfer, the follower catches up only slightly faster than the log grows. */
     @Test
-    void theLogIsKeptWhileTheFollowerIsCatchingUp() {
+    void compactionIsDeferredWhileTheFollowerIsCatchingUp() {
         progress.offered(1_000);
         for (long taken = 2; taken <= 10; taken++) {
             assertEquals(1_000, progress.keeps(taken * 1_000), "it fetches");
@@ -41,7 +41,7 @@ class ProgressTest {
     }
 
     @Test
-    void theLogIsKeptAgainForTheNextSnapshot() {
+    void compactionIsDeferredAgainAfterANewSnapshotOffer() {
         progress.offered(1_000);
         long taken = 2_000;
         while (progress.keeps(taken) == 1_000) {

@@ -26,7 +26,7 @@ class QuiescenceTest {
         leader.step(new Input.PeerSilent(2, false), new Input.PeerSilent(3, false));
     }
 
-    /** Ticks, and has voters answer each heartbeat as they would. */
+    /** Advances time while the given voters answer each heartbeat. */
     private static void answered(Probe leader, int ticks, long... voters) {
         for (int i = 0; i < ticks; i++) {
             for (Message.Heartbeat beat : messages(leader.tick(1), Message.Heartbeat.class)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadIndexTest {
     @Test
-    void waitsForTheFirstCommitOfTheTerm() {
+    void aReadWaitsForTheFirstCommitOfTheTerm() {
         // RD1: etcd issue 12680
         Probe leader = Probe.fresh(1).lead(2);
         List<Effect> asked = leader.step(new Input.ReadAsked(5));
@@ -24,7 +24,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void isNotConfirmedByARoundThatBeganBefore() {
+    void aReadIsNotConfirmedByAnEarlierHeartbeatRound() {
         // RD2: etcd issue 20418
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
@@ -39,7 +39,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void isRefusedWhenTheLeadershipEnds() {
+    void aPendingReadIsRefusedWhenTheLeadershipEnds() {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
         leader.step(new Input.ReadAsked(5));
@@ -48,7 +48,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void aFollowerAsksItsLeader() {
+    void aFollowerRequestsTheReadIndexFromItsLeader() {
         Probe follower = new Probe(1, Probe.log(4, 0), 1, 2, 3);
         assertEquals(
                 List.of(new Effect.RefuseRead(5, new Refusal.NotLeader(0))), follower.step(new Input.ReadAsked(5)));
@@ -70,7 +70,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void aSingleNodeNeedsNoRound() {
+    void aSingleVoterAnswersWithoutAHeartbeatRound() {
         Probe single = new Probe(1, Restored.empty(), 1);
         single.tick(30);
         single.sync();

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReconfigurationTest {
-    /** Leads term 1 of voters 1, 2, 3 with its no-op committed and told. */
+    /** Returns the leader of term 1 among voters 1, 2 and 3, with its no-op entry committed and announced. */
     private static Probe leader() {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
@@ -43,7 +43,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    void aNewVoterMustHoldTheLogFirst() {
+    void aNodeMustCatchUpBeforeItBecomesAVoter() {
         Probe leader = leader();
         assertInstanceOf(Refusal.NotCaughtUp.class, refused(ask(leader, 4, Standing.VOTER)));
         ask(leader, 4, Standing.LEARNER);
@@ -84,7 +84,7 @@ class ReconfigurationTest {
 
     /** Only one change runs at a time, and both majorities are needed until it ends (mutants MU42, MU45). */
     @Test
-    void aChangeNeedsBothMajoritiesAndEndsByItself() {
+    void aChangeNeedsBothMajoritiesAndLeavesJointConsensusAutomatically() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         leader.sync();
@@ -108,9 +108,9 @@ class ReconfigurationTest {
         assertEquals(4, leader.replica.status().commit(), "the new voters decide alone");
     }
 
-    /** This also applies to a change that needs no joint consensus (mutant MU45). */
+    /** The rule also covers a change that needs no joint consensus (mutant MU45). */
     @Test
-    void oneChangeAtATime() {
+    void aSecondChangeIsRefusedWhileOneIsPending() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         assertInstanceOf(Refusal.ChangePending.class, refused(ask(leader, 5, Standing.LEARNER)));
@@ -188,7 +188,7 @@ class ReconfigurationTest {
      * E4: the target is told to campaign only once it has the whole log, and then skips the timeout and the pre-vote.
      */
     @Test
-    void aTransferWaitsForTheLogAndThenElectsAtOnce() {
+    void aTransferTargetIsElectedAsSoonAsItHasCaughtUp() {
         Probe leader = leader();
         leader.step(Probe.propose(1));
         leader.sync();

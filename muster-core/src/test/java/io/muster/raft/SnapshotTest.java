@@ -24,7 +24,7 @@ class SnapshotTest {
         return new SnapshotMark(new EntryId(index, term), MEMBERS);
     }
 
-    /** Leads term 1 with its no-op and four commands; all is committed and applied. */
+    /** Returns a leader of term 1 that has committed and applied its no-op entry and four commands. */
     private static Probe leader() {
         Probe leader = Probe.fresh(1).lead(2);
         leader.step(Probe.propose(1, 2, 3, 4));
@@ -93,7 +93,7 @@ class SnapshotTest {
 
     /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
-    void anOverdueFollowerIsProbedAtTheBaseAfterCompaction() {
+    void anOverdueFollowerIsProbedAtTheLastCompactedIndex() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 1));
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
@@ -132,7 +132,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFollowerFetchesOnlyWhatItLacks() {
+    void aFollowerFetchesASnapshotOnlyIfItsLogLacksTheLastEntry() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         List<Effect> held = offered(follower, 3, 2);
         assertTrue(only(held, Effect.FetchSnapshot.class).isEmpty());
@@ -212,7 +212,7 @@ class SnapshotTest {
 
     /** Covers mutant MU50. */
     @Test
-    void aSnapshotOfWhatIsCommittedHereChangesNothing() {
+    void aSnapshotOfLocallyCommittedEntriesChangesNothing() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 3, 2);
         assertEquals(List.of(), follower.step(new Input.SnapshotFetched(mark(2, 1))));
@@ -221,7 +221,7 @@ class SnapshotTest {
 
     /** An acknowledgement would wrongly tell the leader that the logs match. */
     @Test
-    void aSnapshotThatContradictsWhatIsCommittedHereIsNotAcknowledged() {
+    void aSnapshotThatContradictsCommittedEntriesIsNotAcknowledged() {
         Probe follower = Probe.fresh(1);
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 2, List.of(entry(1, 1), entry(2, 1))));
         follower.sync();
@@ -300,7 +300,7 @@ class SnapshotTest {
 
     /** Entries below the base of the log are neither compared nor truncated. */
     @Test
-    void anAppendSkipsEntriesBelowTheBase() {
+    void anAppendSkipsEntriesThatAreAlreadyCompacted() {
         Probe follower = Probe.fresh(1);
         List<Entry> first = List.of(entry(1, 1), entry(2, 1), entry(3, 2));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 3, first));

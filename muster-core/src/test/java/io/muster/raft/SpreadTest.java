@@ -21,7 +21,7 @@ class SpreadTest {
     }
 
     @Test
-    void groupsCampaignAtDifferentTimesAndTheirVotersOneAfterTheOther() {
+    void electionsAreStaggeredAcrossGroupsAndVoters() {
         int[] perTenth = new int[11];
         for (int group = 1; group <= 1000; group++) {
             int id = group;

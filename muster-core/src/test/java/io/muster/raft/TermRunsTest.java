@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class TermRunsTest {
-    /** The terms of a log in the plainest way: that of the base, then one for each entry. */
+    /** A reference implementation that stores the term of the last compacted entry and of each later entry. */
     private static final class Plain {
         private long base;
         private final List<Long> terms = new ArrayList<>(List.of(0L));
@@ -34,7 +34,7 @@ class TermRunsTest {
     }
 
     @Test
-    void agreesWithAPlainList() {
+    void behavesLikeAPlainListOfTerms() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 300; round++) {
             TermRuns runs = new TermRuns();
@@ -54,7 +54,7 @@ class TermRunsTest {
             runs.truncateFrom(from);
             plain.terms.subList((int) (from - plain.base), plain.terms.size()).clear();
         } else if (what == 2) {
-            // an entry that the log holds, one that it holds with another term, or one that it does not reach
+            // Choose an entry that the log holds, holds with another term, or does not reach.
             long index = plain.base + 1 + random.nextInt((int) (last - plain.base) + 4);
             long held = plain.termAt(index);
             EntryId next = new EntryId(index, held > 0 && random.nextInt(3) > 0 ? held : Math.max(held, 1) + 1);
@@ -94,7 +94,7 @@ class TermRunsTest {
     }
 
     @Test
-    void termsAreKnownFromTheBaseOnwards() {
+    void termsAreKnownFromTheLastCompactedEntryOnwards() {
         TermRuns runs = log(1, 1, 2, 2, 3);
         runs.startAt(new EntryId(3, 2));
         assertEquals(-1, runs.termAt(0));
@@ -119,7 +119,7 @@ class TermRunsTest {
     }
 
     @Test
-    void refusesToTruncateCompactedEntriesOrMoveTheBaseBack() {
+    void refusesToTruncateCompactedEntriesOrUndoACompaction() {
         TermRuns runs = log(1, 1, 2, 2, 3);
         runs.startAt(new EntryId(3, 2));
         runs.startAt(new EntryId(3, 2));
@@ -130,7 +130,7 @@ class TermRunsTest {
     }
 
     @Test
-    void aCopyKeepsItsBase() {
+    void aCopyKeepsItsCompactionPoint() {
         TermRuns runs = log(1, 1, 2);
         TermRuns copy = runs.copy();
         runs.startAt(new EntryId(2, 1));
@@ -147,7 +147,7 @@ class TermRunsTest {
     }
 
     @Test
-    void refusesAGapAndAFallingTerm() {
+    void refusesAnIndexGapAndADecreasingTerm() {
         TermRuns runs = new TermRuns();
         runs.add(1, 3);
         assertThrows(InvariantViolation.class, () -> runs.add(3, 3));

@@ -25,7 +25,7 @@ final class ToyGroup {
     double loss;
     private long now;
     private long token;
-    /** How many changes of the members and transfers have begun. */
+    /** The number of membership changes and leadership transfers started. */
     int begun;
     /** Node key of the witness, or 0. Must be set before any snapshot is taken. */
     private final long witness;
@@ -263,7 +263,7 @@ final class ToyGroup {
         return found;
     }
 
-    /** Whether all members hold and have applied everything. */
+    /** Returns whether all members hold and have applied everything. */
     boolean allApplied() {
         ToyNode leader = leader();
         Membership members = leader == null ? initialMembers : status(leader).membership();

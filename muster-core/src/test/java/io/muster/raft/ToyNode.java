@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a {@link ToyGroup} that can crash: what its disk holds, and what is lost with the process. */
+/** A node of a {@link ToyGroup}, with durable state and with volatile state that a crash discards. */
 final class ToyNode {
-    /** A snapshot is the list of all entries that it stands for. */
+    /** A snapshot, whose state is the list of all entries that it covers. */
     record Saved(SnapshotMark mark, List<Entry> state) {}
 
     final long key;
@@ -46,7 +46,7 @@ final class ToyNode {
         incarnation++;
     }
 
-    /** Loses the process and any part of what was not synced. */
+    /** Discards the volatile state and a random part of the unsynced writes. */
     void crash(SplittableRandom random) {
         replica = null;
         int kept = unsynced.isEmpty() ? 0 : random.nextInt(unsynced.size() + 1);
@@ -94,7 +94,7 @@ final class ToyNode {
                 .toList();
     }
 
-    /** Makes the applied state durable. */
+    /** Takes a durable snapshot of the applied state. */
     SnapshotMark save(Membership initialMembers) {
         Payload members = initialMembers.encode();
         for (Entry entry : applied) {

@@ -44,7 +44,7 @@ class VotingTest {
     /** A duplicate request arrives after the candidate has won and the voter has appended its first entry. */
     @Test
     @Tag("E6")
-    void aVoteThatWasGivenStaysGivenWhenTheLogHasGrown() {
+    void aGrantedVoteIsRepeatedAfterTheLogHasGrown() {
         Probe voter = Probe.fresh(1);
         voter.receive(vote(2, 1, EntryId.ZERO));
         assertTrue(messages(voter.sync(), Message.VoteReply.class).getFirst().granted());
@@ -131,7 +131,7 @@ class VotingTest {
     }
 
     @Test
-    void answersOfAnotherRoundCountForNothing() {
+    void voteRepliesOfAnotherElectionRoundAreIgnored() {
         Probe candidate = Probe.fresh(1);
         Message.Vote asked = candidate.campaign();
         candidate.receive(new Message.VoteReply(GROUP, 2, 1, 0, true, asked.round() + 1, true));
@@ -147,7 +147,7 @@ class VotingTest {
     }
 
     @Test
-    void timeoutsAreDrawnAnewForEveryRound() {
+    void eachElectionRoundHasANewRandomTimeout() {
         Probe candidate = Probe.fresh(1);
         long[] gaps = new long[8];
         int rounds = 0;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes with a state and a witness, which is node 3. */
+/** Tests a group of two full replicas and a witness, which is node 3. */
 class WitnessTest {
     private static final long WITNESS = 3;
 
@@ -83,13 +83,13 @@ class WitnessTest {
         assertEquals(
                 List.of(new Effect.RefuseProposal(5, new Refusal.NotLeader(0))),
                 only(witness.step(Probe.propose(5)), Effect.RefuseProposal.class));
-        // node 1 ends before the log of the witness begins
+        // The log of node 1 ends before that of the witness begins.
         List<Effect> effects = witness.receive(new Message.AppendReply(
                 GROUP, 1, WITNESS, witness.replica.status().term(), 1, false, 3, new EntryId(1, 1)));
         assertTrue(messages(effects, Message.SnapshotOffer.class).isEmpty());
     }
 
-    /** The classical trap: an entry is on the leader and the witness, the leader dies, and the other one lacks it. */
+    /** Only the leader and the witness hold an entry, and then the leader fails. */
     @Test
     void passesTheDeadLeadersEntriesToTheSurvivorWhichThenLeads() {
         int witnessLed = 0;

@@ -16,7 +16,7 @@ class AvailabilityScenarioTest {
 
     private final SimCluster cluster = SimCluster.start(91, THREE);
 
-    /** Writes at one node, each time as soon as the last write is acknowledged. */
+    /** Writes continuously through one node and measures the gaps between acknowledgements. */
     private final class Gaps {
         private final SimNode node;
         private final Caller caller;
@@ -46,7 +46,7 @@ class AvailabilityScenarioTest {
             cluster.world().scheduler().after(LOOK_MICROS, this::look);
         }
 
-        /** The longest time between two acknowledged writes, in milliseconds. */
+        /** Stops writing and returns the longest time between two acknowledged writes, in milliseconds. */
         long end() {
             ended = true;
             cluster.await("the last write", 10_000, write::acknowledged);

@@ -41,7 +41,7 @@ class ClockScenarioTest {
     }
 
     @Test
-    void logTimeIsBoundedWhenTheLeadersClockIsAYearAhead() {
+    void entryTimestampsAreBoundedWhenTheLeadersClockIsAYearAhead() {
         SimCluster cluster = start();
         SimNode leader = cluster.leader();
         leader.clock().wall(365 * DAY);
@@ -52,7 +52,7 @@ class ClockScenarioTest {
     }
 
     @Test
-    void aJumpOfAllClocksIsFollowedWithinASecond() {
+    void entryTimestampsFollowAJumpOfAllClocksWithinASecond() {
         SimCluster cluster = start();
         SimNode leader = cluster.leader();
         cluster.run(1_000);

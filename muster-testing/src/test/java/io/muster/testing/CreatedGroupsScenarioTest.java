@@ -57,7 +57,7 @@ class CreatedGroupsScenarioTest {
 
     /** After a power loss at any point, the group either exists or is created by repeating the call. */
     @Test
-    void aPowerLossInTheMiddleOfACreationLeavesNoHalfGroup() {
+    void aPowerLossDuringCreationLeavesNoPartialGroup() {
         for (int seed = 0; seed < Depth.of(2, 12); seed++) {
             SimCluster cluster = start(seed, 3);
             Duration soon = Duration.ofMillis(2L + seed * 3L);
@@ -75,7 +75,7 @@ class CreatedGroupsScenarioTest {
     }
 
     @Test
-    void aPowerLossInTheMiddleOfADeletionBringsNothingBack() {
+    void aPowerLossDuringDeletionDoesNotReviveTheGroup() {
         for (int seed = 0; seed < Depth.of(2, 12); seed++) {
             SimCluster cluster = start(100 + seed, 3);
             assertEquals(List.of(1L), write(create(cluster.node(1)), 1));

@@ -27,7 +27,7 @@ class DdminTest {
     }
 
     @Test
-    void findsTheOnlyElementsThatMatter() {
+    void findsExactlyTheElementsThatCauseTheFailure() {
         Ddmin.Found<Integer> found = search(HUNDRED, part -> part.containsAll(List.of(3, 50, 51, 98)));
         assertEquals(List.of(3, 50, 51, 98), found.part());
         assertEquals(Ddmin.End.MINIMAL, found.end());
@@ -40,14 +40,14 @@ class DdminTest {
     }
 
     @Test
-    void keepsAllWhenAllMatters() {
+    void keepsAllElementsIfTheFailureNeedsThemAll() {
         Ddmin.Found<Integer> found = search(List.of(1, 2, 3), part -> part.size() == 3);
         assertEquals(List.of(1, 2, 3), found.part());
         assertEquals(Ddmin.End.MINIMAL, found.end());
     }
 
     @Test
-    void findsSomethingMinimalWhenThereIsMoreThanOneReason() {
+    void findsAMinimalSubsetWhenSeveralSubsetsFail() {
         Predicate<List<Integer>> fails = part -> part.containsAll(List.of(10, 90)) || part.contains(40);
         Ddmin.Found<Integer> found = search(HUNDRED, fails);
         assertTrue(fails.test(found.part()));
@@ -89,7 +89,7 @@ class DdminTest {
                 HUNDRED,
                 part -> {
                     asked.add(part);
-                    // it fails at 7: what comes later never happens
+                    // The run fails at element 7, so it never uses the later elements.
                     return part.contains(7)
                             ? Optional.of(
                                     part.stream().filter(each -> each <= 7).toList())
@@ -101,7 +101,7 @@ class DdminTest {
     }
 
     @Test
-    void endsWithItsBudgetAndGivesTheBestSoFar() {
+    void returnsTheSmallestSubsetSoFarWhenTheBudgetRunsOut() {
         int[] left = {6};
         Ddmin.Found<Integer> found =
                 Ddmin.search(HUNDRED, when(part -> part.containsAll(List.of(3, 98))), () -> left[0]-- > 0);
@@ -140,7 +140,7 @@ class DdminTest {
     }
 
     @Test
-    void triesNothingTwice() {
+    void neverTestsTheSameSubsetTwice() {
         List<List<Integer>> asked = new ArrayList<>();
         search(HUNDRED, part -> {
             asked.add(part);

@@ -64,7 +64,7 @@ class DiskScenarioTest {
                         + cluster.world().counts().of("starts refused: MUSTER-0202"));
     }
 
-    /** A batch of the log that a later one proves durable. */
+    /** Returns a log batch that precedes the last fsynced batch, so that damage to it must be detected. */
     private static DiskDamage.Place provenBatch(SimNode node) {
         SplittableRandom random = new SplittableRandom(5);
         for (int i = 0; i < 1_000; i++) {
@@ -241,7 +241,7 @@ class DiskScenarioTest {
 
     /** A known limit, which the checkers must detect: damage to the last batch looks like a torn write. */
     @Test
-    void theChecksNoticeANodeThatComesBackWithLessThanItHadAcknowledged() {
+    void theCheckersDetectANodeThatRestartsWithoutAcknowledgedEntries() {
         SimCluster cluster = SimCluster.start(67, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -327,7 +327,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aLeaderWhoseDiskHangsForEverIsReplacedAndLetsTheOthersAlone() {
+    void aLeaderWhoseDiskHangsForeverIsReplacedAndDisruptsNoOtherNode() {
         SimCluster cluster = SimCluster.start(71, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -426,7 +426,7 @@ class DiskScenarioTest {
                 follower.disk().damage().flip(place.file(), at, random.nextInt(8));
             }
             follower.start();
-            // a start that finds less than there was ends the run (S12)
+            // A node that recovers less than it had stored fails the simulation (S12).
             cluster.run(30);
             if (follower.running()) {
                 follower.crash(SimDisk.Loss.NONE);

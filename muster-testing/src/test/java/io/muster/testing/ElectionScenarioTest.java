@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which node may be elected, and how quickly. */
 class ElectionScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
-    /** Heartbeat 300 ms, election timeout 3 s and half as much jitter: what the product does. */
+    /** The production defaults: a heartbeat of 300 ms, an election timeout of 3 s and 1.5 s of jitter. */
     private static final SimOptions PRODUCT = THREE.withTiming(new ElectionTiming(30, 300, 150));
 
     @Test
@@ -84,7 +84,7 @@ class ElectionScenarioTest {
         cluster.awaitLeading(n2);
         Caller caller = cluster.caller();
         cluster.converge();
-        // n2 and n3 get an entry that n1 has not
+        // n2 and n3 receive an entry that n1 lacks.
         cluster.isolate(n1);
         Caller.Write write = caller.write(n2, 0);
         cluster.await("a write without n1", 1_000, write::acknowledged);
@@ -157,7 +157,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aHalfBrokenSwitchCostsFewElections() {
+    void aPartialPartitionCausesAtMostThreeElectionsAMinute() {
         SimCluster cluster = SimCluster.start(35, THREE.withNodes(5));
         cluster.leader();
         // n1, n2, n3 see each other; n4 sees only n2, n5 only n3
@@ -205,7 +205,7 @@ class ElectionScenarioTest {
         return served;
     }
 
-    /** Cuts every link between nodes a and b, unless the number ab is in a list. */
+    /** Cuts all links except the listed ones, where 12 stands for the link between nodes 1 and 2. */
     private static void keepOnly(SimCluster cluster, List<Integer> edges) {
         for (int a = 1; a <= 5; a++) {
             for (int b = 1; b <= 5; b++) {

@@ -12,9 +12,9 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import org.junit.jupiter.api.Test;
 
-/** Figure 8 of the Raft paper: an entry of an old term lies on a majority, and still may be replaced. */
+/** Tests figure 8 of the Raft paper: an entry of an old term may be replaced even though a majority stores it. */
 class FigureEightTest {
-    // one entry a message, so that entries can be held back one by one
+    // Limits each message to one entry, so that the test can drop individual entries.
     private static final ReplicationLimits SINGLE =
             new ReplicationLimits(1, 256, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10, 100);
 
@@ -41,7 +41,7 @@ class FigureEightTest {
         assertEquals(0, cluster.valueAt(n1, 0), "the write took no effect anywhere");
     }
 
-    /** (a) An entry reaches n1 and n2, the one behind it only n1; then n1 dies. */
+    /** Step (a): replicates one entry to n1 and n2 and the next only to n1, then crashes n1. */
     private Caller.Write writeToTwo(Caller caller, long at) {
         cluster.drop(m -> m instanceof Message.Append append
                 && m.from() == n1.key()
@@ -54,7 +54,7 @@ class FigureEightTest {
         return write;
     }
 
-    /** (b) n5 wins with n3 and n4, puts another entry there that reaches nobody, and dies. */
+    /** Step (b): n5 is elected by n3 and n4, appends a conflicting entry that it does not replicate, and crashes. */
     private void leadAloneAndDie(long at) {
         cluster.world().network().clearFilters();
         cluster.onlyCandidate(n5);
@@ -65,7 +65,7 @@ class FigureEightTest {
         n5.crash(SimDisk.Loss.NONE);
     }
 
-    /** (c) n1 leads again and replicates the old entries to n2 and n3, but none of its new term. */
+    /** Step (c): n1 leads again and replicates the old entries to n2 and n3, but none of its new term. */
     private void spreadOldEntries(long firstTerm, long at) {
         cluster.world().network().clearFilters();
         cluster.onlyCandidate(n1);
@@ -94,13 +94,13 @@ class FigureEightTest {
         boolean fits = append.prev().index() <= sent[to];
         boolean isNew = append.entries().getLast().term() > firstTerm;
         if (fits && !isNew) {
-            // it will have arrived before what is sent behind it
+            // This append arrives before any later one.
             sent[to] = Math.max(sent[to], append.entries().getLast().index());
         }
         return fits && isNew;
     }
 
-    /** (d) n5 wins with the votes of n3 and n4 and replaces them, as it may: they were never committed. */
+    /** Step (d): n5 is elected by n3 and n4 and overwrites the old entries, which were never committed. */
     private void replaceThem() {
         n1.crash(SimDisk.Loss.NONE);
         n2.crash(SimDisk.Loss.NONE);

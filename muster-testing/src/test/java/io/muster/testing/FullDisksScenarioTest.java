@@ -35,7 +35,7 @@ class FullDisksScenarioTest {
         long term = cluster.term();
         List<Caller.Write> writes = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            // a deadline in each tick
+            // One write times out in each tick.
             writes.add(caller.write(node, i, Duration.ofSeconds(1)));
             cluster.run(10);
         }

@@ -77,7 +77,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void callersOfAnOldLeaderSeeNothingStale() {
+    void aDeposedLeaderServesNoStaleRead() {
         write(leader);
         cluster.isolate(leader);
         leader.pause(60_000_000);
@@ -117,7 +117,7 @@ class KnownRaftBugsScenarioTest {
 
     @Test
     void aForwardedWriteIsAppendedOnce() {
-        write(follower); // opens its session
+        write(follower); // Opens the node's session.
         cluster.run(3_000);
         long last = leader.status().last();
         write(follower);
@@ -177,7 +177,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aCommandThatFailsOnOneReplicaIsNotSkippedThere() {
+    void aReplicaDoesNotSkipACommandThatFailsLocally() {
         long before = write(leader);
         cluster.converge();
         long applied = follower.status().applied();
@@ -205,7 +205,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aSerialisedObjectIsRefusedUnreadEvenFromAMember() throws IOException {
+    void aSerializedJavaObjectFromAMemberIsRefusedWithoutDeserialization() throws IOException {
         ByteArrayOutputStream gadget = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(gadget)) {
             out.writeObject(new Gadget());
@@ -235,7 +235,7 @@ class KnownRaftBugsScenarioTest {
         cluster.converge();
     }
 
-    /** The follower must start again and come to the state of the others. */
+    /** Cuts the follower's power at a failpoint, and checks that it restarts and converges with the others. */
     private void losePowerAt(Failpoint place) {
         follower.crashAt(place, 0, SimDisk.Loss.RANDOM);
         for (int i = 0; i < 100 && follower.running(); i++) {

@@ -72,7 +72,7 @@ class MembershipScenarioTest {
 
     /** Guards against: a pending removal undoes a change that was just confirmed. */
     @Test
-    void aSeeminglyRedundantChangeWaitsForThePendingOne() {
+    void promotingAVoterWaitsForItsPendingDemotion() {
         SimNode leader = cluster.leader();
         SimNode asked = cluster.otherThan(leader);
         SimNode third = cluster.otherThan(leader, asked);

@@ -151,7 +151,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void aLostNotificationDoesNotKeepAFollowerWaiting() {
+    void aFollowerThatMissedHeartbeatsStillCatchesUp() {
         SimCluster cluster = silent(5, PRODUCT);
         SimNode leader = cluster.leader();
         SimNode follower = cluster.otherThan(leader);

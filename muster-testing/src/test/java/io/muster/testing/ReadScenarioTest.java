@@ -42,7 +42,7 @@ class ReadScenarioTest {
     }
 
     @Test
-    void aThousandReadsThatWaitOnAFollowerShareOneRound() {
+    void aThousandConcurrentFollowerReadsShareOneHeartbeatRound() {
         SimCluster cluster = SimCluster.start(31, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -61,7 +61,7 @@ class ReadScenarioTest {
     }
 
     @Test
-    void leaseReadsNeedOnlyOccasionalRounds() {
+    void leaseReadsNeedOnlyOccasionalHeartbeatRounds() {
         SimCluster cluster = SimCluster.start(32, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -77,7 +77,7 @@ class ReadScenarioTest {
         assertTrue(rounds.begun.size() <= 45, rounds.begun.size() + " rounds for 2000 reads");
     }
 
-    /** Both sides of a partition serve callers; the old leader may answer only as long as nobody else can lead. */
+    /** Clients call both sides of a partition. The old leader may answer only while no other leader can exist. */
     @ParameterizedTest
     @ValueSource(longs = {33, 34, 35, 36, 37, 38})
     void aClockThatStepsBackLengthensNoLease(long seed) {
@@ -95,7 +95,7 @@ class ReadScenarioTest {
         cluster.world().nodes().stream().filter(node -> node != old).forEach(node -> node.clock()
                 .rate(1_100));
         cluster.isolate(old);
-        // their connections to it break as well, which is evidence enough for an election at once
+        // Also reset the connections to the old leader, which triggers an election immediately.
         for (SimNode other : cluster.world().nodes()) {
             if (other != old) {
                 cluster.world().network().reset(old.index(), other.index());
@@ -158,7 +158,7 @@ class ReadScenarioTest {
             cluster.powerLoss(List.of(voter));
             cluster.isolate(old);
             voter.start();
-            // RD4 and O4 are checked on the way
+            // The checkers verify RD4 and O4 meanwhile.
             SimNode next = cluster.leaderOtherThan(old, 10_000);
             assertTrue(next.leads());
         }

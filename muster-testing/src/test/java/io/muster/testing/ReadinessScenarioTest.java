@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node that lacks what was committed long ago is not ready, not for a millisecond. */
+/** Tests that a node is never reported as ready while it lacks entries that were committed long ago. */
 class ReadinessScenarioTest {
     private final SimCluster cluster = SimCluster.start(5, SimOptions.THREE_NODES);
     private final Caller caller = cluster.caller();
@@ -131,7 +131,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void quiescenceBeforeAPauseProvesNoQuorumAfterIt() {
+    void aQuiescentNodeIsolatedDuringAPauseReportsNoQuorumAfterIt() {
         cluster.run(5_000);
         behind.pause(60_000_000);
         cluster.isolate(behind);

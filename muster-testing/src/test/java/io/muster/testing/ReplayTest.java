@@ -46,7 +46,7 @@ class ReplayTest {
     }
 
     @Test
-    void keepingAllFaultsThatHappenedIsTheSameRun() {
+    void replayingAllInjectedFaultsReproducesTheRun() {
         for (long seed = SEED; seed < SEED + 4; seed++) {
             Replay whole = Replay.whole(seed);
             List<Fault> faults = faults(whole);

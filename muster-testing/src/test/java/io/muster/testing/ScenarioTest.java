@@ -27,7 +27,7 @@ class ScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
     @Test
-    void theSuffixOfAMinorityIsReplacedAndItsWriteShowsNowhere() {
+    void anUncommittedWriteOfAMinorityIsOverwrittenAndNeverVisible() {
         SimCluster cluster = SimCluster.start(11, THREE);
         Caller caller = cluster.caller();
         Caller second = cluster.caller();
@@ -122,7 +122,7 @@ class ScenarioTest {
     }
 
     @Test
-    void everyLinkMayBeDeadInOneDirection() {
+    void theClusterSurvivesAOneWayCutOfAnyLink() {
         for (int from = 1; from <= 3; from++) {
             for (int to = 1; to <= 3; to++) {
                 if (from != to) {
@@ -181,7 +181,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aLostAcknowledgementIsAskedForAgainWithAFullWindow() {
+    void theLeaderRecoversFromALostAcknowledgementWhenItsWindowIsFull() {
         ReplicationLimits single = new ReplicationLimits(1 << 20, 1, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10, 100);
         SimOptions narrow = THREE.withLimits(single);
         SimCluster cluster = SimCluster.start(15, narrow);
@@ -268,7 +268,7 @@ class ScenarioTest {
     }
 
     @Test
-    void everyFrameMayArriveTwiceAndEveryWriteCountsOnce() {
+    void eachWriteIsAppliedOnceWhenAllFramesAreDuplicated() {
         SimCluster cluster = SimCluster.start(19, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -317,7 +317,7 @@ class ScenarioTest {
         });
         cluster.world().network().heal();
         cluster.converge();
-        // one term in the tail that differs
+        // The logs diverge in only one term.
         assertTrue(rejections.get() <= 3, rejections + " rejected appends");
     }
 

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The swarm in each build. {@code -Dmuster.sim.seed=N} repeats one seed, with {@code -Dmuster.sim.faults=3,17} and its
- * like a part of it; {@code -Dmuster.sim.from/count} run others.
+ * Runs randomized simulations in every build. {@code -Dmuster.sim.seed=N} repeats one seed, and {@code
+ * -Dmuster.sim.faults=3,17} keeps only some of its faults. {@code -Dmuster.sim.from} and {@code -Dmuster.sim.count}
+ * select other seeds.
  */
 class SeedsTest {
     private static final int COUNT = 2_000;
@@ -92,7 +93,7 @@ class SeedsTest {
             new Demand("client: writes failed, UNKNOWN", 100),
             new Demand("client: writes failed, DEFINITE", 30));
 
-    /** Passed too rarely for this many seeds; {@code FailpointScenarioTest} stops nodes there. */
+    /** The failpoints that these seeds reach too rarely. {@code FailpointScenarioTest} covers them. */
     private static final Set<Failpoint> RARE = EnumSet.of(
             Failpoint.SEND_TIMEOUT_NOW,
             Failpoint.SEND_SNAPSHOT_OFFER,

@@ -127,7 +127,9 @@ class SimNodesTest {
         return handlers;
     }
 
-    /** The logs differ in length, so a checker that watches the wrong group reports a violation. */
+    /**
+     * Writes a different number of commands to each group, so that a checker of the wrong group reports a violation.
+     */
     private static void writeToEach(SimNodes sim, String... groups) {
         for (int i = 0; i < groups.length; i++) {
             for (int write = 0; write < 15 * (i + 1); write++) {
@@ -166,7 +168,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aNodeThatJoinsWithoutItsShardsIsCheckedInTheOtherGroups() {
+    void aJoiningNodeWithoutShardReplicasConvergesInItsOtherGroups() {
         try (SimNodes sim = SimNodes.builder(1)
                 .nodes(4)
                 .founders(3)
@@ -183,7 +185,7 @@ class SimNodesTest {
     }
 
     @Test
-    void tasksWaitIndependently() {
+    void aWaitingTaskDoesNotBlockOtherTasks() {
         try (SimNodes sim = cluster(1).start()) {
             Task<Long> slow = sleeper(sim.node("n1"), ofSeconds(3));
             Task<Long> quick = sleeper(sim.node("n1"), ofSeconds(1));
@@ -257,7 +259,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aCrashEndsTasksThatCatchIt() {
+    void aCrashEndsATaskEvenIfItCatchesTheCrashError() {
         List<Throwable> caught = new ArrayList<>();
         Task<Long> survivor;
         try (SimNodes sim = cluster(1).start()) {
@@ -290,7 +292,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aJumpFiresSleepsAndMovesLogTime() {
+    void aTimeJumpEndsSleepsAndAdvancesEntryTimestamps() {
         try (SimNodes sim = cluster(1).start()) {
             MusterNode node = sim.node("n2");
             long before = write(node);
@@ -356,7 +358,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aSnapshotResetsSubscribersAndLaterNoticesFollow() {
+    void restoringASnapshotResetsSubscribersWhichThenReceiveLaterEvents() {
         try (SimNodes sim =
                 cluster(1).property("muster.snapshot.entries", "100").start()) {
             for (int i = 0; i < 150; i++) {

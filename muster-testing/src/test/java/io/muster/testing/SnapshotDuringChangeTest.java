@@ -32,7 +32,7 @@ class SnapshotDuringChangeTest {
     private enum Stage {
         NOT_BEGUN,
         JOINT_APPENDED,
-        /** The joint configuration is committed; in the same step the one that ends the change was appended. */
+        /** The joint configuration is committed, and the final configuration was appended in the same step. */
         JOINT_COMMITTED,
         ENDED;
 
@@ -46,7 +46,7 @@ class SnapshotDuringChangeTest {
     }
 
     @Test
-    void aSnapshotThatIsInstalledAtAnyStepOfAChangeHoldsTheMembersOfThatStep() {
+    void aSnapshotInstalledDuringAMembershipChangeHoldsTheMembersOfThatStage() {
         Map<Stage, Integer> seen = new EnumMap<>(Stage.class);
         for (long micros = 0; micros < LATEST_MICROS; micros += STEP_MICROS) {
             seen.merge(installedAfter(micros), 1, Integer::sum);

@@ -26,7 +26,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What only shows when the whole production node runs in the simulator, not its core and its log alone. */
+/** Tests behaviour that involves the whole production node, not only its Raft core and log. */
 class WholeNodeTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -53,13 +53,13 @@ class WholeNodeTest {
                 900,
                 () -> follower.running() && follower.status().leader() == leader.key());
         cluster.run(100);
-        // under an id of the leader, so that the follower needs no session of its own for it
+        // Use a command id from the leader, so that the follower needs no session of its own.
         Caller.Write late = caller.write(leader, 1);
         late.send(follower);
         cluster.run(20);
         cluster.world().network().clearFilters();
         cluster.await("an answer", 5_000, () -> late.answers() > 1);
-        // the oracle has compared the answer with what the write has really done
+        // The oracle has compared the reply with the actual effect of the write.
         assertTrue(late.acknowledged());
         assertEquals(0, early.answers(), "its node died with it");
         cluster.converge();
@@ -102,7 +102,7 @@ class WholeNodeTest {
         assertEquals(Outcome.UNKNOWN, write.failed());
         cluster.world().network().clearFilters();
         cluster.await("the write to take effect", 1_000, () -> cluster.valueAt(leader, 1) == write.value());
-        // long after, when the session has expired
+        // Wait until the session has expired.
         cluster.run(1_000);
         cluster.insist(caller.write(leader, 2), leader);
         write.send(follower);
@@ -191,7 +191,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void groupsOfOneNodeShareItsLogAndNothingElse() {
+    void groupsThatShareALogElectLeadersAndRecoverIndependently() {
         SimCluster cluster = SimCluster.start(45, THREE.withGroups(3));
         cluster.run(5_000);
         for (int group = 0; group < 3; group++) {

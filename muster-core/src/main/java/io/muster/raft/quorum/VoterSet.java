@@ -33,6 +33,7 @@ public final class VoterSet {
         return new VoterSet(sorted);
     }
 
+    /** Returns the number of voters. */
     public int size() {
         return keys.length;
     }

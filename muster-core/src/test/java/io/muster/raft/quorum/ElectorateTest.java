@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ElectorateTest {
     private static final int NODES = 5;
 
-    /** The nodes whose bits are set. */
+    /** Returns the set of the nodes whose bits are set. */
     private static VoterSet set(int bits) {
         List<Long> keys = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
@@ -43,7 +43,7 @@ class ElectorateTest {
                 Electorate after = Electorate.of(set(to));
                 for (int some = 1; some < 1 << NODES; some++) {
                     int others = ((1 << NODES) - 1) & ~some;
-                    // if two disjoint groups could decide, these two could
+                    // If any two quorums were disjoint, some set and its complement would both be quorums.
                     assertFalse(decide(before, some) && decide(during, others));
                     assertFalse(decide(during, some) && decide(during, others));
                     assertFalse(decide(during, some) && decide(after, others));
@@ -59,7 +59,7 @@ class ElectorateTest {
     }
 
     @Test
-    void aJointConfigurationReachesOnlyWhatBothMajoritiesReach() {
+    void aJointConfigurationCommitsOnlyWhatBothMajoritiesHold() {
         long[] reached = {0, 9, 9, 9, 2, 2};
         Electorate joint = Electorate.joint(VoterSet.of(1, 2, 3), VoterSet.of(3, 4, 5));
         assertEquals(2, joint.reached(key -> reached[(int) key]));

@@ -16,6 +16,7 @@ public final class CommittedLog {
     /** Creates an empty log. */
     public CommittedLog() {}
 
+    /** Returns the terms and hashes of the committed entries. */
     public Ledger log() {
         return log;
     }

@@ -16,6 +16,7 @@ public final class Ledger {
     private long last;
     private long base;
 
+    /** Creates an empty log. */
     public Ledger() {}
 
     /** Returns an independent copy. */

@@ -61,6 +61,7 @@ public final class SimWorld {
         }
     }
 
+    /** Returns the seed of this simulation. */
     public long seed() {
         return seed;
     }

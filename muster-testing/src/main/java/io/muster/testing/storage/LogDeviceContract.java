@@ -157,7 +157,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void aSnapshotIsThereAfterACrashAndAnUnfinishedOneIsNot() throws IOException {
+    void onlyACommittedSnapshotSurvivesACrash() throws IOException {
         assumeTrue(outlivesTheProcess(), "the device is not persistent");
         byte[] content = Entries.payload(1, 10 * CHUNK + 7).toArray();
         SnapshotMark first = new SnapshotMark(new EntryId(5, 1), Payload.EMPTY);

@@ -19,17 +19,17 @@ abstract class LogRules {
     abstract LogStore open(String name);
 
     @Test
-    void refusesAGap() {
+    void refusesAnAppendThatSkipsAnIndex() {
         refuses(new Write.Append(1, 9, Entries.of(7, 7, 1, 10)));
     }
 
     @Test
-    void refusesAnIndexTwice() {
+    void refusesAnAppendAtAnExistingIndex() {
         refuses(new Write.Append(1, 9, Entries.of(5, 5, 1, 10)));
     }
 
     @Test
-    void refusesAFallingTermOfAnEntry() {
+    void refusesAnEntryWithALowerTermThanItsPredecessor() {
         refuses(new Write.Append(1, 9, Entries.of(6, 6, 1, 10)));
     }
 
@@ -39,12 +39,12 @@ abstract class LogRules {
     }
 
     @Test
-    void refusesABaseThatDropsWhatIsCommitted() {
+    void refusesACompactionThatDiscardsCommittedEntries() {
         refuses(new Write.CompactPrefix(1, 9, new EntryId(2, 1)));
     }
 
     @Test
-    void refusesABaseThatGoesBack() {
+    void refusesToMoveTheCompactionPointBack() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.CompactPrefix(1, 1, new EntryId(9, 2))));
             assertThrows(
@@ -59,7 +59,7 @@ abstract class LogRules {
     }
 
     @Test
-    void refusesAFallingTerm() {
+    void refusesAHardStateWithALowerTerm() {
         refuses(Entries.vote(1, 9, 1, 5));
     }
 

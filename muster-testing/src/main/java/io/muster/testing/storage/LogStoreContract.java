@@ -99,7 +99,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void knowsNothingOfAGroupNeverWritten() {
+    void anUnknownGroupHasAnEmptyLogAndTheInitialHardState() {
         try (LogStore log = open("a")) {
             Restored restored = log.restored(7);
             assertEquals(HardState.INITIAL, restored.hardState());
@@ -125,7 +125,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void readsAtLeastOneEntryAndNoMoreThanFit() {
+    void aReadReturnsAtLeastOneEntryAndOtherwiseKeepsToItsByteLimit() {
         try (LogStore log = open("a")) {
             List<Entry> entries = Entries.of(1, 10, 1, 100);
             log.write(List.of(new Write.Append(1, 1, entries)));
@@ -197,7 +197,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void everyKindOfEntryComesBack() {
+    void everyKindOfEntryRoundTrips() {
         try (LogStore log = open("a")) {
             List<Entry> entries = new ArrayList<>();
             for (EntryKind kind : EntryKind.values()) {
@@ -209,7 +209,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aCompactedLogStartsAfterItsBase() {
+    void aCompactedLogStartsAfterTheCompactionPoint() {
         try (LogStore log = open("a")) {
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 200, 1, 20))));
             log.write(List.of(new Write.CompactPrefix(1, 2, new EntryId(120, 1))));
@@ -242,7 +242,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void theConfigurationsOfTheLogAreKnownWithoutReadingIt() {
+    void theRestoredStateListsTheConfigurationEntries() {
         try (LogStore log = open("a")) {
             List<Entry> configs = new ArrayList<>();
             for (int i = 1; i <= 4; i++) {
@@ -263,7 +263,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aGroupWithoutEntriesKeepsNothingOfTheLog() {
+    void aGroupWithoutEntriesRetainsNoLogSpace() {
         try (LogStore log = open("a")) {
             assertEquals(0, log.span(1));
             log.write(List.of(new Write.Append(1, 1, Entries.of(1, 20, 1, 20))));
@@ -274,7 +274,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aForgottenGroupIsGoneAndLeavesTheOthersAlone() {
+    void forgettingAGroupDeletesOnlyItsData() {
         try (LogStore log = open("a")) {
             log.write(List.of(
                     new Write.Append(1, 1, Entries.of(1, 5, 1, 20)),
@@ -298,7 +298,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void aForgottenGroupCanBeginAnew() {
+    void aDeletedGroupCanBeWrittenAgain() {
         try (LogStore log = open("a")) {
             log.write(List.of(
                     new Write.Append(1, 1, Entries.of(1, 5, 1, 20)),
@@ -441,7 +441,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void takesTheLargestCommand() {
+    void storesACommandOfTheMaximumSize() {
         try (LogStore log = open("a")) {
             Entry large = new Entry(1, 1, EntryKind.COMMAND, Entries.payload(1, payloadBytesMax()));
             log.write(List.of(new Write.Append(1, 1, List.of(large))));
@@ -471,7 +471,7 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
-    void refusesAnotherOwner() {
+    void refusesToOpenTheLogOfAnotherNodeOrCluster() {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");
         open("a").close();
         LogOwner node = new LogOwner(OWNER.clusterId(), "n2", 43);

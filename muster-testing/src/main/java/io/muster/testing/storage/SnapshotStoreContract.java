@@ -360,7 +360,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void aForgottenGroupIsGoneAndLeavesTheOthersAlone() {
+    void forgettingAGroupDeletesOnlyItsData() {
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);
             take(store, 2, 10, 500);
@@ -405,7 +405,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void refusesAnotherCluster() {
+    void refusesToOpenTheSnapshotsOfAnotherCluster() {
         assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** A node that does whatever a test says, right or wrong. */
+/** A fake node that reports to the checkers whatever a test specifies, whether legal or not. */
 final class Actor implements NodeView {
     static final int GROUP = 1;
     static final int ELECTION = 100;
@@ -90,7 +90,7 @@ final class Actor implements NodeView {
         return this;
     }
 
-    /** It is in this state from now on, without any event. */
+    /** Sets the status without notifying the checkers. */
     Actor is(Role role, long term, long leader, long index) {
         status = knowingAll(status(role, term, leader, index));
         before = status;
@@ -130,14 +130,14 @@ final class Actor implements NodeView {
         return writes(new Write.SaveHardState(GROUP, ++sequence, new HardState(term, vote, 0)), durable);
     }
 
-    /** One more entry in its log. */
+    /** Appends an entry of the given term to the log. */
     Actor appends(long term, boolean durable) {
         long index = journal.issued().last() + 1;
         Entry entry = new Entry(index, term, EntryKind.NOOP, Payload.EMPTY);
         return writes(new Write.Append(GROUP, ++sequence, List.of(entry)), durable);
     }
 
-    /** New members as the next entry of its log. */
+    /** Appends a durable configuration entry to the log. */
     Actor configures(long term, Membership next) {
         long index = journal.issued().last() + 1;
         return writes(new Write.Append(GROUP, ++sequence, List.of(config(index, term, next))), true);
@@ -175,12 +175,12 @@ final class Actor implements NodeView {
         return gets(new Input.Received(message), after);
     }
 
-    /** Takes a step after which it is in another state. */
+    /** Reports a step that ends in the given status. */
     Actor gets(Input input, Status after) {
         return gets(input, after, () -> {});
     }
 
-    /** Takes a step that asks for writes. */
+    /** Reports a step that issues writes and ends in the given status. */
     Actor gets(Input input, Status after, Runnable writes) {
         given = input;
         inStep = true;

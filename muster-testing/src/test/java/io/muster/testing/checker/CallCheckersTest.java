@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.raft.Role;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests each client-side checker in isolation. */
@@ -28,7 +29,10 @@ class CallCheckersTest {
 
     private static final Actor NODE = node(10);
 
-    /** Client 1 has written 101 to key 0 at index 5, client 2 then 201 at index 7, both acknowledged. */
+    /**
+     * Returns an oracle with two acknowledged writes to key 0: 101 by client 1 at index 5, then 201 by client 2 at
+     * index 7.
+     */
     private static ClientOracle twoWrites(Function<WriteHistory, CallChecker> one) {
         ClientOracle oracle = new ClientOracle(one);
         oracle.begins(101, 1, 0);
@@ -63,7 +67,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o1DetectsAValueOrReplyWithoutARequest() {
+    @Tag("O1")
+    void detectsAValueOrReplyWithoutARequest() {
         breaks("O1", () -> new ClientOracle(NoPhantom::new).executed(NODE, 5, 101, true, 0));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).failedForGood(101));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).abandoned(101));
@@ -73,7 +78,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o2DetectsSharedDuplicateAndSkippedPositions() {
+    @Tag("O2")
+    void detectsSharedDuplicateAndSkippedPositions() {
         ClientOracle oracle = twoWrites(OnePlace::new);
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));
@@ -83,17 +89,19 @@ class CallCheckersTest {
     }
 
     @Test
-    void o3DetectsAReadThatGoesBackInItsSession() {
+    @Tag("O3")
+    void detectsAReadThatGoesBackInItsSession() {
         ClientOracle oracle = twoWrites(SessionForward::new);
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
         breaks("O3", () -> oracle.read(2, 0, 0, 101, 6));
-        // levels that promise less
+        // Weaker consistency levels may return older values.
         oracle.readAnywhere(3, 0, 0, 101, 6);
     }
 
     @Test
-    void o4DetectsAStaleOrWrongRead() {
+    @Tag("O4")
+    void detectsAStaleOrWrongRead() {
         ClientOracle oracle = twoWrites(ReadSeesAcknowledged::new);
         oracle.read(3, 0, 0, 101, 6);
         breaks("O4", () -> oracle.read(3, oracle.demanded(), 0, 101, 6));
@@ -102,7 +110,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o5DetectsAWrongPreviousValue() {
+    @Tag("O5")
+    void detectsAWrongPreviousValue() {
         ClientOracle oracle = twoWrites(PredecessorTrue::new);
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));
@@ -112,7 +121,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o6DetectsAWrittenKeyReadAsAbsent() {
+    @Tag("O6")
+    void detectsAWrittenKeyReadAsAbsent() {
         breaks("O6", () -> twoWrites(AbsentStaysAbsent::new).read(3, 7, 0, 0, 8));
         ClientOracle oracle = twoWrites(AbsentStaysAbsent::new);
         oracle.read(3, 7, 1, 0, 9);
@@ -123,7 +133,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o7DetectsALostWrite() {
+    @Tag("O7")
+    void detectsALostWrite() {
         breaks("O7", () -> twoWrites(AcknowledgedSurvive::new).survives(node(6), key -> 201));
         breaks("O7", () -> twoWrites(AcknowledgedSurvive::new).survives(node(9), key -> 101));
         ClientOracle seen = twoWrites(AcknowledgedSurvive::new);
@@ -132,7 +143,8 @@ class CallCheckersTest {
     }
 
     @Test
-    void o8DetectsADefiniteFailureThatTakesEffect() {
+    @Tag("O8")
+    void detectsADefiniteFailureThatTakesEffect() {
         breaks("O8", () -> twoWrites(DefiniteNeverShows::new).failedForGood(101));
         ClientOracle oracle = twoWrites(DefiniteNeverShows::new);
         oracle.begins(301, 3, 0);
@@ -142,14 +154,16 @@ class CallCheckersTest {
     }
 
     @Test
-    void o9DetectsADuplicateEffectOrDifferingReplies() {
+    @Tag("O9")
+    void detectsADuplicateEffectOrDifferingReplies() {
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).executed(NODE, 9, 101, true, 201));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 6, 0));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 5, 201));
     }
 
     @Test
-    void k9DetectsReorderedWritesOfOneClient() {
+    @Tag("K9")
+    void detectsReorderedWritesOfOneClient() {
         ClientOracle oracle = twoWrites(history -> new CallerOrder());
         oracle.begins(102, 1, 0);
         oracle.begins(103, 1, 0);

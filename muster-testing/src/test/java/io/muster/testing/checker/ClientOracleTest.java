@@ -4,6 +4,7 @@ import static io.muster.testing.checker.Actor.breaks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.raft.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the client oracle detects each violation and accepts correct histories. */
@@ -18,7 +19,10 @@ class ClientOracleTest {
         return new ClientOracle();
     }
 
-    /** Client 1 has written 101 to key 0 at index 5, client 2 then 201 at index 7, both acknowledged. */
+    /**
+     * Returns an oracle with two acknowledged writes to key 0: 101 by client 1 at index 5, then 201 by client 2 at
+     * index 7.
+     */
     private static ClientOracle twoWrites() {
         ClientOracle oracle = oracle();
         oracle.begins(101, 1, 0);
@@ -43,14 +47,16 @@ class ClientOracleTest {
     }
 
     @Test
-    void o1DetectsAValueThatWasNeverWritten() {
+    @Tag("O1")
+    void detectsAValueThatWasNeverWritten() {
         breaks("O1", () -> oracle().executed(NODE, 5, 101, true, 0));
         breaks("O1", () -> oracle().failedForGood(101));
         breaks("O1", () -> twoWrites().read(3, 7, 0, 999, 8));
     }
 
     @Test
-    void o2DetectsWritesAtOnePositionOrOutOfOrder() {
+    @Tag("O2")
+    void detectsWritesAtOnePositionOrOutOfOrder() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));
@@ -58,20 +64,23 @@ class ClientOracleTest {
     }
 
     @Test
-    void o3DetectsAReadThatGoesBackInItsSession() {
+    @Tag("O3")
+    void detectsAReadThatGoesBackInItsSession() {
         ClientOracle oracle = twoWrites();
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
     }
 
     @Test
-    void o4DetectsAStaleRead() {
+    @Tag("O4")
+    void detectsAStaleRead() {
         ClientOracle oracle = twoWrites();
         breaks("O4", () -> oracle.read(3, oracle.demanded(), 0, 101, 6));
     }
 
     @Test
-    void o5DetectsAWrongPreviousValue() {
+    @Tag("O5")
+    void detectsAWrongPreviousValue() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));
@@ -81,13 +90,15 @@ class ClientOracleTest {
     }
 
     @Test
-    void o6DetectsAWrittenKeyReadAsAbsent() {
+    @Tag("O6")
+    void detectsAWrittenKeyReadAsAbsent() {
         breaks("O6", () -> twoWrites().read(3, 7, 0, 0, 8));
         breaks("O4", () -> twoWrites().read(3, 7, 0, 101, 8));
     }
 
     @Test
-    void o7DetectsALostWrite() {
+    @Tag("O7")
+    void detectsALostWrite() {
         breaks("O7", () -> twoWrites().survives(node(6), key -> 201));
         breaks("O7", () -> twoWrites().survives(node(9), key -> 101));
         ClientOracle seen = twoWrites();
@@ -96,7 +107,8 @@ class ClientOracleTest {
     }
 
     @Test
-    void o8DetectsADefiniteFailureThatTakesEffect() {
+    @Tag("O8")
+    void detectsADefiniteFailureThatTakesEffect() {
         breaks("O8", () -> twoWrites().failedForGood(101));
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
@@ -105,7 +117,8 @@ class ClientOracleTest {
     }
 
     @Test
-    void o8UnknownOutcomeMayAppearLater() {
+    @Tag("O8")
+    void aWriteOfUnknownOutcomeMayTakeEffectLater() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         oracle.abandoned(301);
@@ -115,12 +128,14 @@ class ClientOracleTest {
     }
 
     @Test
-    void o9DetectsAWriteThatTakesEffectTwice() {
+    @Tag("O9")
+    void detectsAWriteThatTakesEffectTwice() {
         breaks("O9", () -> twoWrites().executed(NODE, 9, 101, true, 201));
     }
 
     @Test
-    void k9DetectsReorderedWritesOfOneClient() {
+    @Tag("K9")
+    void detectsReorderedWritesOfOneClient() {
         ClientOracle oracle = oracle();
         oracle.begins(101, 1, 0);
         oracle.begins(102, 1, 0);

@@ -11,6 +11,7 @@ import io.muster.raft.Message;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each election checker detects its violation and accepts correct behaviour. */
@@ -32,7 +33,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1AskingForAPreVoteChangesNeitherTermNorVote() {
+    @Tag("E1")
+    void askingForAPreVoteChangesNeitherTermNorVote() {
         Actor asks = node(new PreVoteHarmless(), 3);
         asks.gets(new Input.Tick(200), status(Role.CANDIDATE, 0, 0, 0));
         breaks(
@@ -43,13 +45,15 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1ASoleVoterSkipsThePreVote() {
+    @Tag("E1")
+    void aSoleVoterSkipsThePreVote() {
         Actor alone = node(new PreVoteHarmless(), 1);
         alone.gets(new Input.Tick(200), status(Role.CANDIDATE, 1, 0, 0), () -> alone.saves(1, 1, false));
     }
 
     @Test
-    void e1GrantingAPreVoteChangesNeitherTermNorVote() {
+    @Tag("E1")
+    void grantingAPreVoteChangesNeitherTermNorVote() {
         Actor asked = node(new PreVoteHarmless(), 3);
         Message.Vote question = vote(2, 1, 3, true, 7, EntryId.ZERO);
         asked.gets(question);
@@ -60,7 +64,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1ARealVoteMayChangeTermAndVote() {
+    @Tag("E1")
+    void aRealVoteMayChangeTermAndVote() {
         Actor asked = node(new PreVoteHarmless(), 3);
         asked.gets(
                 new Input.Received(vote(2, 1, 3, false, 7, EntryId.ZERO)),
@@ -69,7 +74,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e1AHigherTermInARefusedPreVoteIsAdopted() {
+    @Tag("E1")
+    void aHigherTermInARefusedPreVoteIsAdopted() {
         Actor asked = node(new PreVoteHarmless(), 3);
         Message.VoteReply refused = reply(2, 1, 5, true, 7, false);
         asked.gets(new Input.Received(refused), status(Role.FOLLOWER, 5, 0, 0), () -> asked.saves(5, 0, false));
@@ -88,7 +94,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e2APreVoteGoesToAnUpToDateLogInALaterTermWithoutALeader() {
+    @Tag("E2")
+    void aPreVoteNeedsAnUpToDateLogALaterTermAndNoLeader() {
         grants(voter(new PreVoteGrant()), 2, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()), 4, new EntryId(1, 3));
         breaks("E2", () -> grants(voter(new PreVoteGrant()), 1, new EntryId(2, 2)));
@@ -98,7 +105,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e2NoPreVoteWhileALeaderIsHeard() {
+    @Tag("E2")
+    void noPreVoteIsGrantedDuringLeaderContact() {
         Actor led = voter(new PreVoteGrant()).gets(beat(2, 1, 2)).gets(new Input.Tick(1_000 + ELECTION - 1));
         breaks("E2", () -> grants(led, 2, new EntryId(2, 2)));
         grants(
@@ -109,7 +117,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e2ABrokenConnectionToTheLeaderOrALaterTermEndsTheContact() {
+    @Tag("E2")
+    void aBrokenConnectionOrALaterTermEndsLeaderContact() {
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).gets(new Input.PeerUnreachable(2)), 2, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).is(Role.FOLLOWER, 3, 0, 2), 3, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).restarts(), 2, new EntryId(2, 2));
@@ -122,7 +131,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e2AStaleLeaderDoesNotCountAsLeaderContact() {
+    @Tag("E2")
+    void aStaleLeaderDoesNotCountAsLeaderContact() {
         grants(voter(new PreVoteGrant()).gets(beat(3, 1, 1)), 2, new EntryId(2, 2));
     }
 
@@ -146,7 +156,8 @@ class ElectionCheckersTest {
     private static final Status LEADER = status(Role.LEADER, 1, 1, 0);
 
     @Test
-    void e3AMajorityOfOneRoundElects() {
+    @Tag("E3")
+    void aMajorityOfVotesFromOneRoundElectsALeader() {
         campaign(candidate(3), reply(2, 1, 0, true, 7, true)).gets(reply(3, 1, 1, false, 9, true), LEADER);
         campaign(candidate(5), reply(2, 1, 0, true, 7, true), reply(3, 1, 0, true, 7, true))
                 .gets(reply(3, 1, 1, false, 9, true))
@@ -154,7 +165,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e3AnswersOfAnotherRoundOrTermDoNotElect() {
+    @Tag("E3")
+    void answersOfAnotherRoundOrTermDoNotElect() {
         Actor otherRound = campaign(candidate(3), reply(2, 1, 0, true, 7, true));
         breaks("E3", () -> otherRound.gets(reply(3, 1, 1, false, 8, true), LEADER));
         Actor otherTerm = campaign(candidate(3), reply(2, 1, 0, true, 7, true));
@@ -166,14 +178,16 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e3TwoAnswersOfOneVoterAreOneVote() {
+    @Tag("E3")
+    void twoAnswersOfOneVoterAreOneVote() {
         Actor twice = campaign(candidate(5), reply(2, 1, 0, true, 7, true), reply(3, 1, 0, true, 7, true))
                 .gets(reply(3, 1, 1, false, 9, true));
         breaks("E3", () -> twice.gets(reply(3, 1, 1, false, 9, true), LEADER));
     }
 
     @Test
-    void e3TheOwnVoteCountsWhenItIsDurable() {
+    @Tag("E3")
+    void aCandidatesOwnVoteCountsOnlyWhenDurable() {
         Actor hasty = candidate(1);
         breaks("E3", () -> hasty.gets(new Input.Tick(1), LEADER, () -> hasty.saves(1, 1, false)));
         Actor alone = candidate(1);
@@ -181,14 +195,16 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e3ACampaignNeedsAMajorityOfOneRoundOfPreVotes() {
+    @Tag("E3")
+    void aCampaignNeedsAMajorityOfOneRoundOfPreVotes() {
         breaks("E3", () -> campaign(candidate(3), reply(2, 1, 0, true, 6, true)));
         breaks("E3", () -> campaign(candidate(3), reply(2, 1, 0, true, 7, false)));
         breaks("E3", () -> campaign(candidate(5), reply(2, 1, 0, true, 7, true)));
     }
 
     @Test
-    void e3AVoteReplyAffectsOnlyACandidate() {
+    @Tag("E3")
+    void aVoteReplyAffectsOnlyACandidate() {
         Actor leader = candidate(3).is(Role.LEADER, 4, 1, 0);
         leader.gets(reply(2, 1, 4, true, 7, true));
         leader.gets(reply(2, 1, 6, false, 7, false), status(Role.FOLLOWER, 6, 0, 0));
@@ -197,7 +213,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e6ARepeatedRequestGetsTheSameAnswer() {
+    @Tag("E6")
+    void aRepeatedVoteRequestGetsTheSameAnswer() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 4, false, 7, true));
         breaks("E6", () -> voter.says(reply(1, 2, 4, false, 7, false)));
@@ -206,7 +223,8 @@ class ElectionCheckersTest {
     }
 
     @Test
-    void e6TheAnswerMayChangeInAnotherTermOrBeforeVoting() {
+    @Tag("E6")
+    void aVoteReplyMayChangeInAnotherTermOrBeforeVoting() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 5, false, 7, false));
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);

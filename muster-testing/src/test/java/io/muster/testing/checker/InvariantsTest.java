@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,7 +35,7 @@ class InvariantsTest {
         return ids;
     }
 
-    /** Classes by the id that they return. */
+    /** Returns the names of the checker classes, by invariant id. */
     private static Map<String, List<String>> classes() throws IOException {
         Map<String, List<String>> found = new TreeMap<>();
         try (Stream<Path> files = Files.list(SOURCES.resolve("checker"))) {
@@ -51,7 +50,7 @@ class InvariantsTest {
         return found;
     }
 
-    /** The documented class of each invariant. */
+    /** Returns the documented class of each invariant. */
     private static Map<String, String> table() throws IOException {
         Map<String, String> rows = new LinkedHashMap<>();
         for (String line : Files.readAllLines(PAGE)) {
@@ -80,7 +79,7 @@ class InvariantsTest {
     }
 
     @Test
-    void thePageNamesTheClassOfEachInvariant() throws IOException {
+    void theManualNamesTheCheckerOfEachInvariant() throws IOException {
         Map<String, String> expected = new TreeMap<>();
         classes().forEach((id, names) -> expected.put(id, names.getFirst()));
         assertEquals(expected, new TreeMap<>(table()));
@@ -96,9 +95,8 @@ class InvariantsTest {
             }
         }
         List<String> unseen = classes().keySet().stream()
-                // a liveness checker has a test named after its id
-                .filter(id -> !Pattern.compile(
-                                "breaks\\(\\s*\"" + id + "\"|void " + id.toLowerCase(Locale.ROOT) + "[A-Z]")
+                // A liveness goal throws nothing, so its test is found by its tag.
+                .filter(id -> !Pattern.compile("breaks\\(\\s*\"" + id + "\"|@Tag\\(\"" + id + "\"")
                         .matcher(all)
                         .find())
                 .toList();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the liveness checkers. */
@@ -22,7 +23,8 @@ class LivenessTest {
     }
 
     @Test
-    void l1RequiresAllNodesToFollowTheLeader() {
+    @Tag("L1")
+    void requiresAllNodesToFollowTheLeader() {
         Actor leader = node(1).is(Role.LEADER, 3, 1, 5);
         Actor follower = node(2).is(Role.FOLLOWER, 3, 1, 5);
         List<Actor> idle = List.of(node(1).is(Role.LEADER, 1, 1, 0));
@@ -34,7 +36,8 @@ class LivenessTest {
     }
 
     @Test
-    void l2AllowsThreeLeaderChangesPerGroup() {
+    @Tag("L2")
+    void allowsThreeLeaderChangesPerGroup() {
         FewLeaders leaders = new FewLeaders(10, 2);
         leaders.check(10);
         leaders.check(16);
@@ -42,7 +45,8 @@ class LivenessTest {
     }
 
     @Test
-    void l3LogsAreEqualWhenAllOfThemIsCommittedAndApplied() {
+    @Tag("L3")
+    void logsConvergeOnceAllEntriesAreCommittedAndApplied() {
         Actor one = node(1).is(Role.LEADER, 3, 1, 5);
         Actor other = node(2).is(Role.FOLLOWER, 3, 1, 5);
         LogsConverge equal = new LogsConverge(List.of(List.of(one, other)));
@@ -88,7 +92,8 @@ class LivenessTest {
     }
 
     @Test
-    void l4RequiresANewWriteAndANewRead() {
+    @Tag("L4")
+    void requiresANewWriteAndANewReadToSucceed() {
         AtomicLong writes = new AtomicLong(7);
         AtomicLong reads = new AtomicLong(7);
         CallsAnswered answered = new CallsAnswered(writes::get, reads::get);
@@ -100,7 +105,8 @@ class LivenessTest {
     }
 
     @Test
-    void l5EveryCallEnds() {
+    @Tag("L5")
+    void requiresEveryCallToComplete() {
         AtomicLong open = new AtomicLong(1);
         CallsEnd end = new CallsEnd(() -> open.get() == 0);
         assertFalse(end.reached());
@@ -113,7 +119,8 @@ class LivenessTest {
     }
 
     @Test
-    void l7NothingIsRetainedAndNothingGrowsWithoutBound() {
+    @Tag("L7")
+    void requiresQueuesToBeBoundedAndEmptyWhenIdle() {
         NothingRetained retained = new NothingRetained(3, 1_000);
         retained.bounded("n1", metrics(1_000, 3));
         breaks("L7", () -> retained.bounded("n1", metrics(1_001, 3)));
@@ -126,7 +133,8 @@ class LivenessTest {
     }
 
     @Test
-    void l9ProgressResetsTheDeadline() {
+    @Tag("L9")
+    void progressResetsTheDeadline() {
         SteadyProgress progress = new SteadyProgress(0, 5);
         progress.look(60_000_000, 5);
         progress.look(60_000_001, 6);
@@ -146,7 +154,8 @@ class LivenessTest {
     }
 
     @Test
-    void o10ReportsANonLinearizableHistory() {
+    @Tag("O10")
+    void reportsANonLinearizableHistory() {
         new OneOrder().judge(history("11"));
         breaks("O10", () -> new OneOrder().judge(history("12")));
         breaks("O10", () -> new OneOrder().judge(history(null)));

@@ -16,6 +16,7 @@ import io.muster.raft.SnapshotMark;
 import io.muster.raft.Status;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checkers of membership changes and leadership transfers. */
@@ -38,7 +39,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s17TheNewestConfigurationInTheLogIsInForce() {
+    @Tag("S17")
+    void theNewestConfigurationInTheLogIsInForce() {
         Actor node = follower(new ConfigInForce(new CommittedLog()));
         node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
         node.gets(TICK, FOLLOWER, () -> node.cuts(1).goesBy(OLD, 0));
@@ -50,7 +52,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s17ALeaderBeginsNoSecondChangeBeforeTheFirstIsCommitted() {
+    @Tag("S17")
+    void aLeaderBeginsNoSecondChangeBeforeTheFirstIsCommitted() {
         Status leads = status(Role.LEADER, 1, 1, 0);
         Actor hasty = node(new ConfigInForce(new CommittedLog())).is(Role.LEADER, 1, 1, 0);
         hasty.gets(TICK, leads, () -> hasty.configures(1, JOINT).goesBy(JOINT, 1));
@@ -64,7 +67,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s17ARecoveredConfigurationIsIgnoredOnceTruncated() {
+    @Tag("S17")
+    void aRecoveredConfigurationIsIgnoredOnceTruncated() {
         Actor node = follower(new ConfigInForce(new CommittedLog()));
         node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
         node.restarts();
@@ -72,13 +76,14 @@ class MembershipCheckersTest {
         node.is(Role.LEADER, 3, 1, 0).gets(TICK, status(Role.LEADER, 3, 1, 0), () -> {});
     }
 
-    /** Leads term 2, and has committed the entry of term 1 or also that of its own. */
+    /** Returns a leader of term 2 with one entry each of terms 1 and 2, and the given commit index. */
     private static Actor leader(long commit) {
         return node(new QuorumIntersection()).appends(1, true).appends(2, true).is(Role.LEADER, 2, 1, commit);
     }
 
     @Test
-    void s18QuorumsBeforeAndAfterAChangeIntersect() {
+    @Tag("S18")
+    void quorumsBeforeAndAfterAChangeIntersect() {
         leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3).configures(2, NEW);
         breaks("S18", () -> leader(2).configures(2, NEW));
         Actor aside = leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3);
@@ -86,12 +91,14 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s18ALeaderChangesNothingBeforeItHasCommittedAnEntryOfItsTerm() {
+    @Tag("S18")
+    void aLeaderChangesNothingBeforeItHasCommittedAnEntryOfItsTerm() {
         breaks("S18", () -> leader(1).configures(2, JOINT));
     }
 
     @Test
-    void s19ASnapshotNamesTheMembersOfItsLastEntry() {
+    @Tag("S19")
+    void aSnapshotNamesTheMembersOfItsLastEntry() {
         Checkers checkers = Actor.only(new SnapshotConfig());
         Actor node = new Actor(checkers, 1, 3);
         checkers.applying(node, Actor.config(3, 1, JOINT));
@@ -108,7 +115,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void s24ANonVoterDoesNotCampaign() {
+    @Tag("S24")
+    void aNonVoterDoesNotCampaign() {
         for (Role role : List.of(Role.CANDIDATE, Role.LEADER)) {
             Status stands = status(role, 1, 0, 5);
             node(new VotersOnly()).is(Role.FOLLOWER, 1, 2, 5).gets(TICK, stands);
@@ -123,7 +131,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e4OnlyACaughtUpTargetIsToldToCampaign() {
+    @Tag("E4")
+    void onlyACaughtUpTargetIsToldToCampaign() {
         List<Actor> nodes = new ArrayList<>();
         Checkers checkers = Actor.only(new TransferToComplete(nodes));
         Actor leader =
@@ -133,7 +142,7 @@ class MembershipCheckersTest {
         nodes.addAll(List.of(leader, complete, behind));
         leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
         breaks("E4", () -> leader.says(new Message.TimeoutNow(GROUP, 1, 3, 1, new EntryId(2, 1))));
-        // a later term alone is no excuse
+        // A later term alone does not exempt the target.
         nodes.set(2, new Actor(checkers, 3, 3).appends(1, true).saves(2, 0, true));
         breaks("E4", () -> leader.says(new Message.TimeoutNow(GROUP, 1, 3, 1, new EntryId(2, 1))));
         complete.saves(2, 0, true).cuts(2).appends(2, true);
@@ -147,7 +156,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e5ATransferIsGivenUpAfterAnElectionTimeout() {
+    @Tag("E5")
+    void aTransferIsGivenUpAfterAnElectionTimeout() {
         Actor patient = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
         patient.gets(new Input.Tick(10 + ELECTION), handing(2)).gets(new Input.Tick(11 + ELECTION), handing(0));
         Actor stuck = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
@@ -162,7 +172,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e7ARemovedNodeIsNotElected() {
+    @Tag("E7")
+    void aRemovedNodeIsNotElected() {
         wins(NEW, NEW, 4);
         wins(WITHOUT_1, OLD, 6);
         breaks("E7", () -> wins(WITHOUT_1, WITHOUT_1, 4));
@@ -174,7 +185,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void e8OnlyAPossibleVoterCampaigns() {
+    @Tag("E8")
+    void aNodeCampaignsOnlyIfItMayStillBeAVoter() {
         campaigns(node(new CampaignByNewestConfig()).is(Role.FOLLOWER, 1, 2, 5));
         campaigns(node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 6).is(Role.FOLLOWER, 1, 2, 5));
         Actor removed = node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 5);
@@ -182,7 +194,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void l6AChangeOfTheMembersEnds() {
+    @Tag("L6")
+    void aMembershipChangeMustComplete() {
         Actor node = node(new VotersOnly()).goesBy(JOINT, 1).is(Role.FOLLOWER, 1, 2, 1);
         JointLeft left = new JointLeft(List.of(List.of(node)));
         assertFalse(left.reached());
@@ -191,7 +204,8 @@ class MembershipCheckersTest {
     }
 
     @Test
-    void l8AllNodesSeeAWipedNodeAsAVoterAgain() {
+    @Tag("L8")
+    void allNodesSeeAWipedNodeAsAVoterAgain() {
         Checkers none = new Checkers(List.of());
         Actor lost = new Actor(none, 1, 3);
         Actor other = new Actor(none, 2, 3).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 4);

@@ -9,6 +9,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.Input;
 import io.muster.raft.Message;
 import io.muster.raft.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each read checker detects its violation and accepts correct behaviour. */
@@ -26,7 +27,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd1TheIndexOfALeaderIsOfItsOwnTerm() {
+    @Tag("RD1")
+    void aLeadersReadIndexMustBeAnEntryOfItsOwnTerm() {
         Checkers checkers = Actor.only(new ReadAfterOwnCommit());
         Actor leader =
                 new Actor(checkers, 1, 3).appends(1, true).appends(2, true).is(Role.LEADER, 2, 1, 2);
@@ -52,7 +54,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2ARoundSentAfterTheReadConfirmsIt() {
+    @Tag("RD2")
+    void aHeartbeatRoundSentAfterAReadConfirmsIt() {
         Cluster cluster = new Cluster();
         cluster.leader.says(beat(2, 2, 5)).gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
@@ -63,7 +66,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2ARoundOfAnotherTermConfirmsNothing() {
+    @Tag("RD2")
+    void aHeartbeatRoundOfAnotherTermConfirmsNoRead() {
         Cluster cluster = new Cluster();
         cluster.leader.gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         cluster.follower.is(Role.FOLLOWER, 3, 0, 0).gets(beat(2, 2, 6));
@@ -76,7 +80,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2AReadOfAFollowerIsConfirmedInTheSameWay() {
+    @Tag("RD2")
+    void aFollowerReadAlsoNeedsALaterHeartbeatRound() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80));
         cluster.leader.says(beat(2, 2, 5)).gets(question(2, 2, 80)).says(beat(2, 2, 6));
@@ -90,7 +95,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2ASoleVoterNeedsNoRound() {
+    @Tag("RD2")
+    void aSoleVoterNeedsNoHeartbeatRound() {
         Checkers checkers = Actor.only(new ReadIndexFresh(new CommittedLog()));
         Actor alone = new Actor(checkers, 1, 1).is(Role.LEADER, 1, 1, 0);
         alone.gets(new Input.ReadAsked(70));
@@ -98,7 +104,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2AnIdIsNeverUsedAgain() {
+    @Tag("RD2")
+    void aReadIdIsNeverReused() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80)).gets(new Input.ReadAsked(81));
         breaks("RD2", () -> cluster.follower.gets(new Input.ReadAsked(80)));
@@ -106,7 +113,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd2TheIndexCoversWhatWasCommittedWhenTheReadWasAsked() {
+    @Tag("RD2")
+    void theReadIndexCoversAllEntriesCommittedBeforeTheRead() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80));
         cluster.commits();
@@ -117,7 +125,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd3AReadRunsWhenItsIndexIsApplied() {
+    @Tag("RD3")
+    void aReadRunsWhenItsIndexIsApplied() {
         Checkers checkers = Actor.only(new AppliedBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         checkers.reading(node, 5, 5);
@@ -130,7 +139,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd4ABoundVoterDoesNotVoteInAnyTerm() {
+    @Tag("RD4")
+    void aVoterUnderALeasePromiseDoesNotVoteInAnyTerm() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Input.Tick(100 + Actor.BINDING - 1)).saves(3, 0, true);
@@ -145,7 +155,8 @@ class ReadCheckersTest {
 
     /** The transfer target loses its first election and campaigns again. */
     @Test
-    void rd4ATransferTargetIsReleasedFromItsPromise() {
+    @Tag("RD4")
+    void aTransferTargetIsReleasedFromItsLeasePromise() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Message.TimeoutNow(GROUP, 3, 2, 1, new EntryId(1, 1)));
@@ -155,7 +166,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd4ALeaseStartsWhenAConfirmedRoundWasSent() {
+    @Tag("RD4")
+    void aLeaseStartsWhenAConfirmedRoundWasSent() {
         Checkers checkers = Actor.only(new LeaseKept());
         Actor leader = new Actor(checkers, 1, 3).is(Role.LEADER, 2, 1, 0).gets(new Input.Tick(100));
         Actor voter = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 2, 1, 0);
@@ -174,7 +186,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd5AFollowerTakesAnIndexFromALeaderThatIsNotBehindIt() {
+    @Tag("RD5")
+    void aFollowerAcceptsNoReadIndexFromAStaleLeader() {
         Checkers checkers = Actor.only(new FollowerReadFromLeader());
         new Actor(checkers, 1, 3).gets(new Input.Tick(1), status(Role.LEADER, 4, 1, 0));
         Actor follower = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 4, 1, 0);
@@ -188,12 +201,13 @@ class ReadCheckersTest {
         breaks("RD5", () -> checkers.answering(follower, 83, 7));
         follower.gets(new Input.Tick(3));
         breaks("RD5", () -> checkers.answering(follower, 84, 7));
-        // a leader does not ask anybody
+        // A leader needs no read index from another node.
         checkers.answering(new Actor(checkers, 3, 3).is(Role.LEADER, 6, 3, 0), 85, 7);
     }
 
     @Test
-    void rd6ReadsAfterARestartNeedANewReadIndex() {
+    @Tag("RD6")
+    void readsAfterARestartNeedANewReadIndex() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         breaks("RD6", () -> checkers.reading(node, 0, 9));
@@ -211,7 +225,8 @@ class ReadCheckersTest {
     }
 
     @Test
-    void rd6OnlyLocalReadsRunBeforeTheCommitIndexIsKnown() {
+    @Tag("RD6")
+    void onlyLocalReadsRunBeforeTheCommitIndexIsKnown() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);

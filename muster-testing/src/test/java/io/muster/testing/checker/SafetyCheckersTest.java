@@ -52,7 +52,7 @@ class SafetyCheckersTest {
                 index, term, EntryKind.COMMAND, Payload.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
     }
 
-    /** Three nodes that a checker knows. */
+    /** Adds three nodes that report to the checker to the list. */
     private static List<Actor> three(List<Actor> nodes, Checker checker) {
         Checkers checkers = only(checker);
         for (int key = 1; key <= 3; key++) {
@@ -207,7 +207,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aLeaderSendsNothingThatAFollowerHolds() {
+    void theNextIndexStaysAboveTheMatchIndex() {
         Actor leader = new Actor(only(new NextAboveMatch()), 1, 3);
         leader.gets(TICK, state(Role.LEADER, 1, 0, 1, peer(1, 2)));
         breaks("S16", () -> leader.gets(TICK, state(Role.LEADER, 1, 0, 1, peer(1, 1))));

@@ -15,16 +15,18 @@ import io.muster.raft.Role;
 import io.muster.raft.Status;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Digests, foreign and stale events, and counters: each check notices what is wrong, and only that. */
+/** Tests the checkers of state digests, misaddressed and stale events, and in-flight counters. */
 class StateCheckersTest {
     private static Message.Heartbeat beat(int group, long from, long to, long term) {
         return new Message.Heartbeat(group, from, to, term, 1, 0, 0);
     }
 
     @Test
-    void s20TheSameEntriesLeadToTheSameDigest() {
+    @Tag("S20")
+    void theSameEntriesLeadToTheSameDigest() {
         Checkers checkers = Actor.only(new DigestEqual());
         Actor one = new Actor(checkers, 1, 3);
         Actor other = new Actor(checkers, 2, 3);
@@ -36,7 +38,8 @@ class StateCheckersTest {
     }
 
     @Test
-    void s21AMisaddressedMessageChangesNothing() {
+    @Tag("S21")
+    void aMisaddressedMessageChangesNothing() {
         for (Message foreign : List.of(beat(GROUP + 1, 2, 1, 9), beat(GROUP, 2, 3, 9), beat(GROUP, 1, 1, 9))) {
             Actor node = new Actor(Actor.only(new NoCrossTalk()), 1, 3);
             node.gets(foreign);
@@ -78,7 +81,8 @@ class StateCheckersTest {
     }
 
     @Test
-    void s22CountersAreNeverNegative() {
+    @Tag("S22")
+    void countersAreNeverNegative() {
         Actor node = new Actor(Actor.only(new CountersReturn()), 1, 3);
         node.gets(new Input.Tick(1), leader(new Status.Backlog(10, 2, 3, 1, 90), peer(2, 6, 10)));
         for (Status.Backlog negative : List.of(
@@ -93,7 +97,8 @@ class StateCheckersTest {
     }
 
     @Test
-    void s22IdleCountersAreZeroExceptForAbsentPeers() {
+    @Tag("S22")
+    void idleCountersAreZeroExceptForAbsentPeers() {
         CountersReturn checker = new CountersReturn();
         Actor node = new Actor(Actor.only(checker), 1, 3);
         node.status = leader(Status.Backlog.NONE, peer(2, 6, 0), peer(3, 9, 40));
@@ -110,21 +115,24 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23TicksNeverDecreaseWithinAnIncarnation() {
+    @Tag("S23")
+    void ticksNeverDecreaseWithinAnIncarnation() {
         Actor node = lively().gets(new Input.Tick(5)).gets(new Input.Tick(5)).gets(new Input.Tick(9));
         breaks("S23", () -> node.gets(new Input.Tick(8)));
         lively().gets(new Input.Tick(5)).restarts().gets(new Input.Tick(1));
     }
 
     @Test
-    void s23AWriteThatIsNotOnTheDiskIsNotReported() {
+    @Tag("S23")
+    void anUnsyncedWriteMustNotBeReportedAsDurable() {
         Actor node = lively().saves(4, 0, true);
         node.gets(new Input.Persisted(1)).saves(4, 2, false).gets(new Input.Persisted(1));
         breaks("S23", () -> node.gets(new Input.Persisted(2)));
     }
 
     @Test
-    void s23OnlyEntriesOfThisIncarnationAreReportedAsApplied() {
+    @Tag("S23")
+    void onlyEntriesOfThisIncarnationAreReportedAsApplied() {
         Checkers checkers = Actor.only(new NoStaleEffect());
         Actor node = new Actor(checkers, 1, 3);
         checkers.applying(node, new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY));
@@ -134,7 +142,8 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23AMessageOfALowerTermChangesNothing() {
+    @Tag("S23")
+    void aMessageOfALowerTermChangesNothing() {
         for (Message late : List.of(
                 beat(GROUP, 3, 1, 3),
                 new Message.Append(GROUP, 3, 1, 3, 1, EntryId.ZERO, 0, List.of()),
@@ -152,7 +161,8 @@ class StateCheckersTest {
     }
 
     @Test
-    void s23CurrentMessagesAndPreVoteRepliesMayChangeState() {
+    @Tag("S23")
+    void currentMessagesAndPreVoteRepliesMayChangeState() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
     }

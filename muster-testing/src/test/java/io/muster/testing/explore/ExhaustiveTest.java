@@ -12,21 +12,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Every interleaving of small scopes. {@code -Dmuster.explore=nodes,terms,campaigns,entries,crashes,heartbeats,states}
- * searches another one, as far as that many states.
+ * Checks every interleaving within small bounds. {@code
+ * -Dmuster.explore=nodes,terms,campaigns,entries,crashes,heartbeats,states} sets other bounds.
  */
 @Tag("deep")
 class ExhaustiveTest {
     private static final int ENOUGH = 4_000_000;
 
-    /** Two terms, each with its no-op: two entries, any of the three nodes may crash once at any point. */
+    /** Covers two terms with one no-op entry each, in which each of three nodes may crash once at any point. */
     @Test
     void twoTermsWithACrashOfEachNodeKeepAllInvariants() {
         Explorer.Result result = search(new Scope(3, 2, 2, 0, 1, false, ENOUGH));
         assertTrue(result.states() > 800_000 && result.depth() > 30, result::toString);
     }
 
-    /** The same without crashes, with an entry that a caller proposes in either term. */
+    /** Covers two terms without crashes, with one proposal in either term. */
     @Test
     void twoTermsWithAProposalKeepAllInvariants() {
         Explorer.Result result = search(new Scope(3, 2, 2, 1, 0, false, ENOUGH));
@@ -73,7 +73,7 @@ class ExhaustiveTest {
         "ACKNOWLEDGES_ITS_LAST_INDEX, S10",
         "TELLS_TOO_HIGH_A_COMMIT, S6",
     })
-    void aPlantedMistakeIsFound(Faults fault, String invariant) {
+    void theSearchFindsAnInjectedBug(Faults fault, String invariant) {
         Explorer.Result result = new Explorer(new Scope(3, 2, 2, 1, 1, false, 1_000_000), fault).search();
         String violation = result.violation();
         assertNotNull(violation, result::toString);

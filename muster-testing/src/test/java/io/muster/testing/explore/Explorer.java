@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * Visits every state that a small cluster of production replicas can reach, breadth first, and checks S1 to S16 in
  * each: those of one node by {@code Checkers.ofOneNode}, those between nodes here and in {@link History}.
  *
- * <p><b>A state</b> is the state of each node, the set of all messages ever sent, how many proposals and crashes were
- * spent, and the {@link History}. Messages are never taken away: each may arrive at any time, again and again, or
- * never, so loss, delay, doubling and reordering need no moves of their own. States are told apart by 64 bits of hash;
- * with ten million states the chance that two different ones are taken for one is below one in 300,000.
+ * <b>A state</b> consists of the state of each node, the set of all messages ever sent, the numbers of proposals and
+ * crashes so far, and the {@link History}. Messages are never removed: each may arrive at any time, repeatedly or
+ * never, so loss, delay, duplication and reordering need no moves of their own. States are identified by a 64-bit hash;
+ * with ten million states, the probability of a collision is below one in 300,000.
  *
- * <p><b>What is left out, and why nothing is lost by it.</b>
+ * <b>Reductions of the state space, and why they hide no violation.</b>
  *
  * <ul>
  *   <li><i>Symmetry.</i> Replicas know each other by keys that they only compare for equality, and all begin equal, so
@@ -75,7 +75,7 @@ final class Explorer {
         this.renamings = Renaming.all(scope.nodes());
     }
 
-    /** Searches until everything was seen, an invariant is broken or the scope's bound is reached. */
+    /** Searches until all states are visited, an invariant is violated or the state limit is reached. */
     Result search() {
         int[] start = new int[messagesFrom];
         start[HISTORY] = archive.number(History.empty(scope));
@@ -136,7 +136,9 @@ final class Explorer {
         return true;
     }
 
-    /** The same for all renamings of a state: the smallest of their hashes. */
+    /**
+     * Returns the smallest hash of a state over all permutations of the nodes, so that symmetric states hash equally.
+     */
     private long hash(int[] state) {
         long smallest = Long.MAX_VALUE;
         for (Renaming renaming : renamings) {
@@ -184,7 +186,7 @@ final class Explorer {
         return null;
     }
 
-    /** The moves of one node that may lead somewhere. */
+    /** Returns the moves that one node can make in a state. */
     private int[] enabled(int[] state, int node, LocalState from) {
         int[] codes = new int[16 + state.length];
         int count = 0;
@@ -309,7 +311,7 @@ final class Explorer {
         return history;
     }
 
-    /** S7: what a leader commits is on the disks of a majority. */
+    /** Checks S7: the entries that a leader commits are durable on a majority. */
     private void quorum(int[] state, LocalState leader) {
         int holders = 0;
         for (int node = 0; node < scope.nodes(); node++) {
@@ -321,7 +323,7 @@ final class Explorer {
         }
     }
 
-    /** S3: logs that hold an entry of one term at one index are equal up to there. */
+    /** Checks S3: two logs with the same term at an index are equal up to that index. */
     private static void matching(LocalState a, LocalState b) {
         for (int i = Math.min(a.log.length, b.log.length) - 1; i >= 0; i--) {
             if (a.log[i] >> 8 == b.log[i] >> 8) {
@@ -333,7 +335,7 @@ final class Explorer {
         }
     }
 
-    /** S15: what a leader believes to be on a disk is there, unless a later term has begun there. */
+    /** Checks S15: a follower durably holds the entries up to its match index, unless it has entered a later term. */
     private static void progress(LocalState leader, LocalState peer) {
         if (leader.role == Role.LEADER && peer != leader && peer.durableTerm <= leader.term) {
             long match = leader.match[peer.node];

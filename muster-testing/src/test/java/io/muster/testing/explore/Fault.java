@@ -2,9 +2,9 @@ package io.muster.testing.explore;
 
 import io.muster.raft.Message;
 
-/** A deliberate mistake between a replica and the rest of its node, to prove that the search notices. */
+/** A deliberate bug in the driver of a replica, which shows that the search detects violations. */
 interface Fault {
-    /** No mistake. */
+    /** The correct driver. */
     Fault NONE = new Fault() {};
 
     /** Alters an incoming message. */
@@ -17,11 +17,7 @@ interface Fault {
         return message;
     }
 
-    /**
-     * Whether the disk reports writes before they are durable.
-     *
-     * @return true for a disk that lies
-     */
+    /** Returns whether the disk reports writes as durable before they are. */
     default boolean lies() {
         return false;
     }

@@ -3,9 +3,9 @@ package io.muster.testing.explore;
 import io.muster.raft.EntryId;
 import io.muster.raft.Message;
 
-/** Deliberate mistakes, each one that a real system has made. */
+/** Deliberate bugs, each of which has occurred in a real system. */
 enum Faults implements Fault {
-    /** Votes and acknowledgements leave before they are durable (MU2, MU4, MU15, MU16). */
+    /** Votes and acknowledgements are sent before they are durable (mutants MU2, MU4, MU15 and MU16). */
     LYING_DISK {
         @Override
         public boolean lies() {
@@ -57,7 +57,7 @@ enum Faults implements Fault {
                     : message;
         }
     },
-    /** A leader tells everything it has sent as committed. */
+    /** A leader announces every entry that it has sent as committed. */
     TELLS_TOO_HIGH_A_COMMIT {
         @Override
         public Message leaving(Message message, long lastIndex) {

@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Everything that decides what a replica will do, as text: two replicas with the same text do the same from here on. It
- * reads all fields of the core by reflection, so a new field counts without anybody thinking of it; what does not count
- * is named below, each with its reason. Test only: the core has no hook for this.
+ * Renders the state that determines a replica's behaviour as text, so that replicas with equal text behave equally. It
+ * reads all fields of the core by reflection, so new fields are included automatically and the core needs no hook. The
+ * excluded fields are listed below with their reasons.
  */
 final class Fingerprint {
     /** Types that are constant during a search, recorded elsewhere, or irrelevant. */
@@ -41,7 +41,10 @@ final class Fingerprint {
             // Only determines timeouts, which do not elapse here, and round numbers, which are normalized.
             "io.muster.raft.SplitMix"));
 
-    /** Time does not pass in a search except where a campaign makes all waits end; then none of these matters. */
+    /**
+     * The fields that do not affect a search, mostly timers. Time advances only in a campaign, which expires all of
+     * them.
+     */
     private static final Set<String> FIELDS_IGNORED = new TreeSet<>(Set.of(
             "ReplicaState.now",
             "ReplicaState.leaderContact",
@@ -52,10 +55,10 @@ final class Fingerprint {
             "Follower.deadline",
             "Candidate.deadline",
             "Leader.beatAt",
-            // numbers of heartbeats, whose answers are left out
+            // Heartbeat replies are omitted, so their round numbers do not matter.
             "Leader.round",
             "Progress.contact",
-            // counts requests, which have no numbers here
+            // Request ids are normalized.
             "Progress.confirmedAt",
             "Progress.lostAt",
             "Pending.since",
@@ -64,8 +67,8 @@ final class Fingerprint {
             "Replication.request"));
 
     /**
-     * Numbers of writes: they are only compared with that of the last durable one, and a search makes all that wait
-     * durable at once.
+     * The fields that hold write sequence numbers. Only their order relative to the last durable write matters, because
+     * a search syncs all pending writes at once.
      */
     private static final Set<String> SEQUENCES = new TreeSet<>(Set.of(
             "ReplicaState.termSequence",
@@ -99,7 +102,7 @@ final class Fingerprint {
         return print.text.toString();
     }
 
-    /** Names in the lists above that are no field of the core any more. */
+    /** Returns the excluded names that no longer match a field of the core. */
     static List<String> stale() {
         Set<String> known = new TreeSet<>();
         for (Class<?> type : List.of(Replica.class, Effects.class)) {
@@ -179,7 +182,7 @@ final class Fingerprint {
             case Enum<?> e -> text.append(e.name());
             case String s -> text.append(s);
             case Payload p -> text.append(Arrays.toString(p.toArray()));
-            case Message.Vote vote -> // its round is random; term and candidate say which one it is
+            case Message.Vote vote -> // The round number is random; the term and the candidate identify the request.
                 text.append("Vote")
                         .append(vote.to())
                         .append(vote.term())

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has happened so far as far as invariants need it: who has led which term, and what was committed by whom first.
- * It is part of the state of the search.
+ * The past facts that the invariants need: the leader of each term and the committed entries. It is part of the search
+ * state.
  */
 final class History {
     /** Node that led each term, -1 for none. */
@@ -26,7 +26,7 @@ final class History {
         this.committedIn = committedIn;
     }
 
-    /** Keeps each history once. */
+    /** Interns histories, so that each distinct history is stored once. */
     static final class Archive {
         private final Map<String, Integer> numbers = new HashMap<>();
         private final List<History> all = new ArrayList<>();
@@ -87,7 +87,7 @@ final class History {
         return new History(leaders, log, terms);
     }
 
-    /** S14: nothing that is committed anywhere is cut off. */
+    /** Checks S14: no entry that is committed on any node is truncated. */
     void cuts(int[] before, LocalState node) {
         int kept = 0;
         while (kept < before.length && kept < node.log.length && before[kept] == node.log[kept]) {
@@ -104,7 +104,7 @@ final class History {
         return text.toString();
     }
 
-    /** An invariant between nodes does not hold. */
+    /** Thrown when an invariant that spans several nodes is violated. */
     static final class Broken extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -9,19 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of one node, with the moves that lead there and what other nodes may judge it by. Equal fingerprints are
- * one and the same state, however it was reached.
+ * A state of one node, with the moves that lead to it and the values that the invariants need. States with equal
+ * fingerprints are identical, however they were reached.
  */
 final class LocalState {
-    /** Where a move leads. */
+    /** The result of applying a move to a state. */
     static final class Step {
-        /** Null if the move cannot happen. */
+        /** The resulting state, or null if the move is not possible. */
         final @Nullable LocalState to;
         /** The ids of the messages sent. */
         final int[] sent;
         /** Whether a suffix of the log was cut. */
         final boolean cut;
-        /** Which invariant it breaks by itself. */
+        /** The single-node invariant that the move violates, or null. */
         final @Nullable String violation;
 
         Step(@Nullable LocalState to, int[] sent, boolean cut, @Nullable String violation) {
@@ -77,7 +77,7 @@ final class LocalState {
         }
     }
 
-    /** The moves that lead here from the start. */
+    /** Returns the moves that lead from the initial state to this one. */
     List<Move> history() {
         List<Move> moves = new ArrayList<>();
         for (LocalState at = this; at.parent != null && at.move != null; at = at.parent) {
@@ -86,7 +86,7 @@ final class LocalState {
         return moves;
     }
 
-    /** Whether two logs are the same up to an index. */
+    /** Returns whether two logs are the same up to an index. */
     static boolean agree(int[] a, int[] b, long upTo) {
         if (upTo > a.length || upTo > b.length) {
             return false;

@@ -6,7 +6,7 @@ final class LongSet {
     private int size;
     private boolean hasZero;
 
-    /** Adds a number; false if it was there. */
+    /** Adds a value, or returns false if it is already present. */
     boolean add(long value) {
         if (value == 0) {
             boolean fresh = !hasZero;

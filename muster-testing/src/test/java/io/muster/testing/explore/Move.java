@@ -2,9 +2,9 @@ package io.muster.testing.explore;
 
 import io.muster.raft.Message;
 
-/** What can happen to one node. */
+/** A state transition of one node in the exhaustive search. */
 sealed interface Move {
-    /** A message arrives. */
+    /** Delivers a message to the node. */
     record Deliver(Message message) implements Move {
         @Override
         public String toString() {
@@ -15,15 +15,15 @@ sealed interface Move {
     /** The node times out, wins its pre-vote and requests votes in a new term. */
     record Campaign() implements Move {}
 
-    /** A caller proposes. */
+    /** Proposes a value to the node. */
     record Propose(int value) implements Move {}
 
-    /** All its writes become durable, and it is told. */
+    /** Makes all pending writes of the node durable and reports that to its replica. */
     record Force() implements Move {}
 
-    /** It stops and starts again; of the writes that were not durable the first ones have reached the disk. */
+    /** Crashes and restarts the node, keeping the first {@code kept} of its unsynced writes. */
     record Crash(int kept) implements Move {}
 
-    /** It tells its followers a new commit index. */
+    /** Makes the leader announce a new commit index to its followers. */
     record Beat() implements Move {}
 }

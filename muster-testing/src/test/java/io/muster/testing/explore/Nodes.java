@@ -9,9 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All states that single nodes were seen in, and where each move leads from each of them. A replica is a function of
- * what it was told, so it runs once for each pair of state and move, however many states of the cluster have that pair;
- * it is brought into a state again by its moves, without any help of the core.
+ * A cache of all single-node states and their transitions. A replica is deterministic, so each pair of state and move
+ * runs only once, however many cluster states contain it. A state is recreated by replaying its moves.
  */
 final class Nodes {
     static final int CAMPAIGN = 0;
@@ -101,7 +100,7 @@ final class Nodes {
         return new LocalState.Step(intern(specimen, from, move), sent, specimen.cut(), null);
     }
 
-    /** The state into which the renamed moves of a state lead the renamed node. */
+    /** Returns the state that results from replaying the moves of a state with the node ids permuted. */
     LocalState image(LocalState of, Renaming renaming) {
         LocalState at = first(renaming.node(of.node));
         for (Move move : of.history()) {

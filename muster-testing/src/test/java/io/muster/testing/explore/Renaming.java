@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Another naming of the nodes. A replica compares keys only for equality, so the renamed moves lead a renamed node into
- * the renamed state; this is not assumed, they are run.
+ * A permutation of the node ids. A replica compares keys only for equality, so permuted moves should lead to the
+ * permuted state. The search replays the moves instead of assuming this.
  */
 final class Renaming {
     private final int[] names;
-    // image of each state of a node and of each message, -1 where it was not needed yet
+    // The permuted counterpart of each node state and each message, or -1 if it has not been computed yet.
     private int[] states = new int[0];
     private int[] messages = new int[0];
 
@@ -18,7 +18,7 @@ final class Renaming {
         this.names = names;
     }
 
-    /** All renamings of some nodes, the one that changes nothing first. */
+    /** Returns all permutations of the given number of nodes, starting with the identity. */
     static List<Renaming> all(int nodes) {
         List<Renaming> found = new ArrayList<>();
         permute(new int[nodes], 0, found);

@@ -1,15 +1,15 @@
 package io.muster.testing.explore;
 
 /**
- * How far the search goes.
+ * The bounds of an exhaustive search.
  *
- * @param nodes voters
- * @param terms highest term in which anybody campaigns
- * @param campaigns how often anybody campaigns, in all
- * @param entries proposals in all
- * @param crashes of each node
- * @param heartbeats whether a leader tells its commit index without entries, too
- * @param statesMax stop here, incomplete
+ * @param nodes the number of voters
+ * @param terms the highest term in which a node campaigns
+ * @param campaigns the total number of campaigns
+ * @param entries the total number of proposals
+ * @param crashes the number of crashes per node
+ * @param heartbeats whether a leader also announces its commit index in heartbeats
+ * @param statesMax the number of states after which the search stops incomplete
  */
 record Scope(int nodes, int terms, int campaigns, int entries, int crashes, boolean heartbeats, int statesMax) {
     Scope {

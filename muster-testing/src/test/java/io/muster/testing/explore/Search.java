@@ -11,10 +11,8 @@ public final class Search implements Function<List<String>, String> {
     public Search() {}
 
     /**
-     * Searches two terms of three nodes with a proposal, and with heartbeats that tell what is committed.
-     *
-     * @param nothing not looked at
-     * @return the invariant that was found broken, and how; empty if none was
+     * Searches two terms of three nodes with one proposal and heartbeats. Returns the violation found, or an empty
+     * string. The argument is ignored.
      */
     @Override
     public String apply(List<String> nothing) {

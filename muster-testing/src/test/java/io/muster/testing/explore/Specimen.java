@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** One production replica with its disk, made anew from its moves whenever it is needed. */
+/** A production replica with an in-memory disk, which the search rebuilds by replaying moves. */
 final class Specimen implements NodeView {
     private static final int GROUP = 1;
     private static final int PATIENCE = 1_000;
@@ -66,7 +66,7 @@ final class Specimen implements NodeView {
     // The term and commit index announced by the leader, tracked independently to check S9.
     private long toldTerm;
     private long toldCommit;
-    // number of the round of each of its own campaigns, by term
+    // The round number of each of this node's campaigns, by term.
     private final Map<Long, Long> rounds = new HashMap<>();
     private long preVoteRound = -1;
     private final List<Message> sent = new ArrayList<>();
@@ -153,12 +153,12 @@ final class Specimen implements NodeView {
         return waiting.size();
     }
 
-    /** Whether a suffix was cut by the latest move. */
+    /** Returns whether a suffix was cut by the latest move. */
     boolean cut() {
         return cut;
     }
 
-    /** Whether it has a commit index to tell. */
+    /** Returns whether this node is a leader with a commit index that no heartbeat has announced yet. */
     boolean hasUnannouncedCommit() {
         return scope.heartbeats() && status.role() == Role.LEADER && status.commit() > beatCommit;
     }
@@ -195,16 +195,12 @@ final class Specimen implements NodeView {
         return text.toString();
     }
 
-    /** The number of a proposal, 0 for a no-op. */
+    /** Returns the number of a proposal, 0 for a no-op. */
     static int value(Entry entry) {
         return entry.payload().size() == 0 ? 0 : entry.payload().toArray()[0];
     }
 
-    /**
-     * Takes part in one move.
-     *
-     * @return false if it cannot happen in this state
-     */
+    /** Applies a move, or returns false if it is not possible in this state. */
     boolean apply(Move move) {
         cut = false;
         switch (move) {
@@ -297,7 +293,7 @@ final class Specimen implements NodeView {
         return state;
     }
 
-    /** No move of a search takes a snapshot. */
+    /** Returns the exception for a log compaction, which cannot occur because the search takes no snapshots. */
     private static IllegalStateException unexpected(Write.CompactPrefix compact) {
         return new IllegalStateException("nobody has taken a snapshot: " + compact);
     }

@@ -1,6 +1,6 @@
 /**
- * Small-scope exhaustive search: every interleaving of a few nodes, terms, entries and crashes, over production
- * replicas. {@link io.muster.testing.explore.Explorer} tells how, and why what it leaves out can be left out.
+ * An exhaustive search over every interleaving of a few production replicas, terms, entries and crashes. {@link
+ * io.muster.testing.explore.Explorer} describes the algorithm and its reductions.
  */
 @NullMarked
 package io.muster.testing.explore;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Planted contradictions between callers, replicas and the log are found, and nothing else is. */
+/** Tests that contradictions between callers, replicas and the log are detected, and that correct histories pass. */
 class CallHistoryTest {
     private final GroupWitness group = new GroupWitness("default");
     private final CallHistory history = new CallHistory(group);
@@ -74,7 +74,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void twoCallsThatWereAnsweredWithOneEntryAreFoundUnlessOneRepeatsTheOther() {
+    void detectsTwoCallsAnsweredWithOneEntryUnlessOneIsARetry() {
         apply("n1", 0, 2, 1, 11, 1);
         CallHistory.Call one = begin(1, new CommandId(9, 100), "key");
         CallHistory.Call again = begin(1, new CommandId(9, 100), null);
@@ -89,7 +89,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void writeThatTakesEffectBeforeAnEarlierOneThatHasReturnedIsFound() {
+    void detectsAWriteOrderedBeforeOneThatHadAlreadyReturned() {
         apply("n1", 0, 2, 1, 11, 1);
         apply("n1", 2, 3, 2, 12, 2);
         CallHistory.Call two = begin(2);
@@ -100,7 +100,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void readThatMissesAnAcknowledgedWriteIsFound() {
+    void detectsAReadThatMissesAnAcknowledgedWrite() {
         apply("n1", 0, 2, 1, 11, 1);
         answer(begin(1), 2, 11);
         history.ended(history.read("n2"), 0);
@@ -108,7 +108,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void readThatGoesBackBehindAnotherIsFound() {
+    void detectsAReadThatSeesAnOlderStateThanAnEarlierRead() {
         apply("n1", 0, 2, 1, 11, 1);
         begin(1);
         history.ended(history.read("n1"), 2);
@@ -117,7 +117,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void wrongResultWrongEntryAndNoEntryAreFound() {
+    void detectsAReplyWithAWrongResultOrAWrongOrMissingEntry() {
         apply("n1", 0, 2, 1, 11, 1);
         answer(begin(1), 2, 99);
         assertContradiction("a different result");
@@ -136,7 +136,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void refusedWriteThatHappensAllTheSameIsFound() {
+    void detectsARefusedWriteThatWasApplied() {
         apply("n1", 0, 2, 1, 11, 1);
         CallHistory.Call call = begin(1, new CommandId(7, 2), null);
         history.ended(call, null, new NoQuorumException("no quorum", Duration.ofSeconds(1), null));
@@ -154,7 +154,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void replicaWithAnotherStateIsNamedWithItsBean() {
+    void reportsTheReplicaAndBeanWhoseStateDiverges() {
         apply("n1", 0, 2, 1, 11, 1);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n3", 0, 2, 1, 11, 2));
         assertTrue(
@@ -166,7 +166,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void replicaWithAnotherResultIsNamed() {
+    void reportsTheReplicaWhoseResultDiverges() {
         apply("n1", 0, 2, 1, 11, 1);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n1 (start 2)", 0, 2, 1, 12, 1));
         assertTrue(
@@ -175,7 +175,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void replicaThatLeavesAnEntryOutIsFound() {
+    void detectsAReplicaThatSkipsAnEntry() {
         apply("n1", 0, 2, 1, 11, 1);
         apply("n1", 2, 3, 2, 12, 2);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n2", 0, 3, 2, 12, 2));
@@ -183,7 +183,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void commandThatIsCarriedOutTwiceIsFound() {
+    void detectsACommandThatIsAppliedTwice() {
         apply("n1", 0, 2, 1, 11, 1);
         assertThrows(
                 InvariantViolation.class,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class WatchedHandlerTest {
     private final GroupWitness witness = new GroupWitness("default");
 
-    /** Its state is the one byte that it has loaded. */
+    /** A state machine whose state is the single byte that it loaded from a snapshot. */
     private static final class Stock implements CommandHandler {
         private long level;
 
@@ -53,7 +53,7 @@ class WatchedHandlerTest {
     }
 
     @Test
-    void aStateThatIsLoadedWronglyIsNoticedThoughNoWriteFollows() throws IOException {
+    void aWronglyRestoredSnapshotIsDetectedWithoutALaterWrite() throws IOException {
         SortedMap<String, Long> computed = new TreeMap<>(Map.of("stock", 5L));
         witness.applied(
                 0, 3, 0, new GroupWitness.Step("n1", "add", new byte[0], new CommandId(1, 1), new byte[0], computed));

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The definition of linearizability as it stands, tried in every order: only for a few operations of one key. */
+/** A reference linearizability checker that tries every order. It is feasible only for a few operations on one key. */
 final class BruteForce {
     private BruteForce() {}
 

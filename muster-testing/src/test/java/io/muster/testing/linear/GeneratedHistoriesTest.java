@@ -31,13 +31,13 @@ class GeneratedHistoriesTest {
         return drawn(150, Arbitraries.of(0, 2, 10));
     }
 
-    /** Kept moderate, because rejecting a history requires a complete search. */
+    /** Generates histories of moderate length, because rejecting a history requires a complete search. */
     @Provide
     Arbitrary<Drawn> middlingHistories() {
         return drawn(100, Arbitraries.of(0, 2, 10));
     }
 
-    /** Short enough for all orders to be tried. */
+    /** Generates histories that are short enough to check by brute force. */
     @Provide
     Arbitrary<Drawn> shortHistories() {
         return drawn(6, Arbitraries.integers().between(0, 30));
@@ -111,7 +111,7 @@ class GeneratedHistoriesTest {
 
     @Property(tries = 6_000, seed = "3")
     @StatisticsReport(onFailureOnly = true)
-    void everyVerdictIsThatOfTheDefinition(@ForAll("shortHistories") Drawn legal) {
+    void everyVerdictMatchesABruteForceCheck(@ForAll("shortHistories") Drawn legal) {
         SplittableRandom random = new SplittableRandom(legal.chance);
         List<Operation> operations = new ArrayList<>(legal.operations);
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -159,7 +159,7 @@ class GeneratedHistoriesTest {
         assertTrue(!BruteForce.linearizable(model, called), text);
     }
 
-    /** Gives one answered operation the answer of another one, which may be right, wrong or absurd. */
+    /** Replaces the result of a random completed operation with that of another, which may or may not be legal. */
     private static void swapAnswer(List<Operation> operations, SplittableRandom random) {
         int at = random.nextInt(operations.size());
         int from = random.nextInt(operations.size());
@@ -175,7 +175,7 @@ class GeneratedHistoriesTest {
     }
 
     @Property(tries = 100, seed = "4")
-    void whatAFileKeepsIsJudgedAlike(@ForAll("histories") Drawn legal) {
+    void aHistoryGetsTheSameVerdictAfterATextRoundTrip(@ForAll("histories") Drawn legal) {
         assertEquals(
                 legal.operations,
                 History.parse(new History(legal.operations).toString()).operations());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Histories {
     private static final int GAP = 100;
 
-    /** Which operations to draw. */
+    /** The type of object for which operations are generated. */
     enum Kind {
         REGISTER,
         KEY_VALUE,
@@ -43,17 +43,17 @@ final class Histories {
     }
 
     /**
-     * Draws a legal history of one key.
+     * Generates a linearizable history of one key.
      *
-     * @param count operations
-     * @param unknownPercent how many of them have no certain outcome, and as many fail
-     * @param overlap how many others each one overlaps, more or less; a few overlap ten times as many
+     * @param count the number of operations
+     * @param unknownPercent the percentage of operations with an unknown outcome; the same percentage fails
+     * @param overlap the approximate number of operations that each one overlaps; a few overlap ten times as many
      */
     static List<Operation> legal(Kind kind, long seed, int count, int unknownPercent, int overlap) {
         return legal(kind, Collections.nCopies(count, new SplittableRandom(seed)), unknownPercent, overlap);
     }
 
-    /** Uses a random source per operation, so that the history stays legal when shrinking removes some. */
+    /** Generates a history with one random source per operation, so that it stays legal when shrinking removes some. */
     static List<Operation> legal(Kind kind, List<SplittableRandom> chances, int unknownPercent, int overlap) {
         return new Histories(kind, unknownPercent, overlap).draw(kind.model(), chances);
     }
@@ -93,7 +93,7 @@ final class Histories {
         return new Operation(process, action, moment - stretch(random), moment + stretch(random), new Outcome.Failed());
     }
 
-    /** Its effect is at the moment or never; its caller may have given up before, after, or not at all. */
+    /** Returns an operation of unknown outcome, whose caller gives up before or after {@code moment}, or never. */
     private Operation unknown(SplittableRandom random, int process, Action action, long moment) {
         long called = moment - 10 * stretch(random);
         long returned = random.nextInt(3) == 0 ? Operation.NEVER : called + stretch(random);

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Single changes of one answer that make a legal history of {@link Histories} illegal, whatever else stands in it: each
- * says why in its comment. Values are never written twice, and nothing but a write brings one.
+ * Changes to one result that make any legal history from {@link Histories} illegal. They rely on each value being
+ * written at most once, and only by a write.
  */
 enum Mutation {
     /** A read returns a value that was never written, or a count above the sum of all adds. */
@@ -50,7 +50,7 @@ enum Mutation {
         @Nullable
         String answer(Read read) {
             return switch (read.kind) {
-                case REGISTER, KEY_VALUE -> null; // that is STALE
+                case REGISTER, KEY_VALUE -> null; // STALE covers this case.
                 case COUNTER -> Long.toString(read.sum(read.earlier::contains) - 1);
                 case LIST -> {
                     String lost = read.earlier.stream()
@@ -78,7 +78,7 @@ enum Mutation {
                     .orElse(null);
         }
     },
-    /** A read sees a write that has failed for good. */
+    /** A read sees a write that failed definitely. */
     FAILURE_APPEARS {
         @Override
         @Nullable
@@ -110,7 +110,7 @@ enum Mutation {
             return null;
         }
     },
-    /** A list shows two appends the other way round than they were made, one after the other. */
+    /** A read shows two sequential appends in reverse order. */
     REORDERED {
         @Override
         @Nullable
@@ -133,7 +133,7 @@ enum Mutation {
 
     private static final Set<String> READS = Set.of("read", "get");
 
-    /** A read of a history, and what is around it. */
+    /** A read, with its history and the operations that precede it. */
     record Read(Histories.Kind kind, List<Operation> all, Operation read, List<Operation> earlier) {
         String answer() {
             String seen = seen(read);
@@ -144,7 +144,7 @@ enum Mutation {
             return answer().isEmpty() ? element : answer() + "," + element;
         }
 
-        /** What adds of a kind sum up to, unless they have failed. */
+        /** Returns the sum of the matching add operations that did not fail. */
         long sum(Predicate<Operation> counted) {
             return all.stream()
                     .filter(each -> each.action().verb().startsWith("add"))
@@ -155,10 +155,10 @@ enum Mutation {
         }
     }
 
-    /** A wrong answer of a read, null if this mutation cannot be made there. */
+    /** Returns a wrong result for the read, or null if this mutation does not apply to it. */
     abstract @Nullable String answer(Read read);
 
-    /** Changes one read of a history; null if it has none that this mutation could change. */
+    /** Returns the history with one read changed, or null if this mutation applies to none. */
     @Nullable
     List<Operation> apply(Histories.Kind kind, List<Operation> history, SplittableRandom random) {
         int offset = random.nextInt(history.size());
@@ -190,7 +190,7 @@ enum Mutation {
         return reads && operation.outcome() instanceof Outcome.Ok ok ? ok.value() : null;
     }
 
-    /** What an operation would write or append if it took effect. */
+    /** Returns the value that an operation writes or appends if it takes effect. */
     private static @Nullable String argument(Operation operation) {
         return switch (operation.action().verb()) {
             case "write", "put", "get-and-put", "put-if-absent", "append" ->
@@ -200,7 +200,7 @@ enum Mutation {
         };
     }
 
-    /** What an answered operation has certainly written, empty if it deleted; null if it is none of these. */
+    /** Returns the value that a successful operation wrote, an empty string for a delete, and otherwise null. */
     private static @Nullable String written(Operation operation) {
         boolean done = operation.outcome() instanceof Outcome.Ok ok && !"false".equals(ok.value());
         return switch (operation.action().verb()) {

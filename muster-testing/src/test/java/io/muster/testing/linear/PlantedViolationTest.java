@@ -36,7 +36,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void readsThatGoBackAreFoundWhileTheWriteIsStillUnderWay() {
+    void nonMonotonicReadsDuringAWriteAreFound() {
         String write = """
                 1 10 20 write k a -> ok nil
                 1 30 90 write k b -> ok nil
@@ -80,7 +80,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void phantomIsFound() {
+    void aReadOfAValueThatWasNeverWrittenIsFound() {
         illegal(Models.keyValue(), "1 10 20 put k a -> ok nil\n2 12 22 get k -> ok z");
         illegal(Models.keyValue(), "2 10 20 get k -> ok a\n1 30 40 put k a -> ok nil");
         illegal(Models.listAppend(), "1 10 20 append k a -> ok nil\n1 30 40 read k -> ok a,z");
@@ -101,7 +101,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void definiteFailureThatAppearsIsFoundAndNamed() {
+    void aFailedWriteThatTakesEffectIsFoundAndReported() {
         String failed = """
                 1 10 20 put k a -> ok nil
                 2 30 40 put k b -> failed
@@ -117,7 +117,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void unknownOutcomeMayAppearLateOrNeverButNotTwice() {
+    void aWriteOfUnknownOutcomeMayTakeEffectLateOrNeverButNotTwice() {
         String unknown = """
                 1 10 20 put k a -> unknown
                 2 30 40 put k b -> ok nil

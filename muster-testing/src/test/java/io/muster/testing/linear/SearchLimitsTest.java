@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Long histories, hard ones, and those that are too hard. */
+/** Tests the search on long histories, hard histories and histories that exceed its budget. */
 @Tag("deep")
 class SearchLimitsTest {
     private static Operation ok(int process, long called, long returned, Action action) {
@@ -44,7 +44,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void oneCallThatTakesAsLongAsAllOthersIsNoProblem() {
+    void aCallThatOverlapsAllOthersStaysWithinTheSearchBudget() {
         List<Operation> operations = new ArrayList<>(Histories.legal(Kind.KEY_VALUE, 3, 20_000, 0, 1));
         operations.add(ok(0, -10_000_000, Long.MAX_VALUE - 1, Action.of("delete", "k")));
         Linearizability.check(Models.keyValue(), new History(operations)).demand();
@@ -74,7 +74,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void equalUnknownAddsAreNotTriedInEveryCombination() {
+    void equalIncrementsOfUnknownOutcomeAreNotTriedInEveryCombination() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(new Operation(i, Action.of("add", "k", "1"), i, Operation.NEVER, new Outcome.Unknown()));

@@ -26,23 +26,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Systems that are broken on purpose, seen from outside only: no oracle looks into them, so nothing but the judgement
- * over the history of their callers can notice.
- */
+/** Tests that the linearizability check alone, without the client oracle, detects deliberately broken systems. */
 @Tag("deep")
 class BrokenSystemTest {
     private static final int SEEDS = 12;
 
-    /** What is broken, and in how many of the seeds it must be noticed at least. */
+    /** An injected bug, with the minimum number of seeds that must detect it. */
     enum Fault {
         /** No fault, so every seed must pass. */
         NONE(0, PlainClient.Vice.NONE),
-        /** A linearizable read is answered from whatever the node has. */
+        /** A linearizable read is answered from the local, possibly stale state. */
         LOCAL_READS(10, PlainClient.Vice.READS_LOCALLY),
         /** Every fortieth write is acknowledged and forgotten. */
         LOST_WRITES(10, PlainClient.Vice.NONE),
-        /** A write that is sent again is carried out again. */
+        /** A retried write is applied a second time. */
         DOUBLE_APPLY(6, PlainClient.Vice.REPEATS_UNDER_ANOTHER_ID),
         /** A write without an answer is reported as a definite failure. */
         FALSE_FAILURES(6, PlainClient.Vice.CLAIMS_FAILURE);

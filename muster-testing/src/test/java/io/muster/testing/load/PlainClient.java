@@ -15,23 +15,23 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller that tells nothing but a recorder: it reads and writes two keys through any node, and sends a write again
- * under its id until it is answered or out of time.
+ * A client that reports only to a recorder. It reads and writes two keys through any node, and retries a write with the
+ * same command id until it is answered or times out.
  */
 final class PlainClient {
     private static final int KEYS = 2;
     private static final long ATTEMPT = 60_000;
     private static final Duration TIMEOUT = Duration.ofMillis(400);
 
-    /** What is wrong with a caller. */
+    /** A deliberate bug in the client. */
     enum Vice {
-        /** Nothing. */
+        /** The client is correct. */
         NONE,
-        /** It reads whatever the node has. */
+        /** The client reads the local, possibly stale state of a node. */
         READS_LOCALLY,
-        /** It reports a write without an answer as a definite failure. */
+        /** The client reports an unanswered write as a definite failure. */
         CLAIMS_FAILURE,
-        /** It sends a write again under another id. */
+        /** The client retries a write with a new command id. */
         REPEATS_UNDER_ANOTHER_ID
     }
 
@@ -43,7 +43,7 @@ final class PlainClient {
     private final SplittableRandom random;
     private long serial;
     private long answers;
-    /** Counts calls, so that a late answer is not taken for one to the present call. */
+    /** The number of calls so far, used to ignore late replies to earlier calls. */
     private long calls;
 
     PlainClient(SimWorld world, Recorder recorder, int number, Vice vice) {
@@ -51,7 +51,7 @@ final class PlainClient {
         this.recorder = recorder;
         this.number = number;
         this.vice = vice;
-        // an honest one waits long, so that few outcomes are unknown
+        // A correct client retries for a long time, so that few outcomes are unknown.
         this.attemptsMax = vice == Vice.CLAIMS_FAILURE ? 2 : 30;
         this.random = world.random();
         world.scheduler().after(1 + random.nextLong(ATTEMPT), this::next);

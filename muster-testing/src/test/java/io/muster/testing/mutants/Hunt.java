@@ -25,7 +25,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs scripts, seeds and tests in a mutant's class loader, exchanging only strings with the gate. */
 public final class Hunt implements Function<List<String>, String> {
-    /** Seeds tried before unit tests, and in all. */
+    /** The number of seeds tried before the unit tests. {@code SEEDS} is the total. */
     private static final int SEEDS_FIRST = 8;
 
     private static final int SEEDS = Integer.getInteger("muster.mutant.seeds", 200);
@@ -34,7 +34,7 @@ public final class Hunt implements Function<List<String>, String> {
     public Hunt() {}
 
     /**
-     * Tries the known killers, then runs scripts, seeds and tests until one fails.
+     * Runs the checks that killed the mutant before, and then other scripts, seeds and tests, until one fails.
      *
      * @param where the known killers, optionally followed by an empty string and unit test classes for a full search
      * @return the killer, a colon and its failure; empty if the mutant survived
@@ -122,7 +122,7 @@ public final class Hunt implements Function<List<String>, String> {
         return "";
     }
 
-    /** A method of a test, or all of its class. */
+    /** Returns a JUnit selector for a test method or a whole test class. */
     private static DiscoverySelector test(String name) {
         ClassLoader mutant = Hunt.class.getClassLoader();
         return name.contains("#")

@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A production class with something wrong.
+ * A production class with a deliberate bug.
  *
- * @param id as in the catalogue, such as MU13 or MS7
- * @param fault what is wrong, one sentence
- * @param edits where the source differs
+ * @param id the id in the catalogue, such as MU13 or MS7
+ * @param fault a one-sentence description of the bug
+ * @param edits the source changes that introduce the bug
  * @param tests unit tests that may find it
  * @param shows the script that must find it, at most one
  */
 record Mutant(String id, String fault, List<Edit> edits, List<String> tests, List<String> shows) {
     /**
-     * One place of a source file.
+     * A replacement of consecutive lines in a source file.
      *
      * @param module directory of the Maven module
      * @param type name of the class
-     * @param before lines as they stand there, without indentation
-     * @param after lines that take their place
+     * @param before the original lines, without indentation
+     * @param after the replacement lines
      */
     record Edit(String module, String type, List<String> before, List<String> after) {
         Path source() {
@@ -32,7 +32,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
         }
     }
 
-    /** Reads a catalogue; every mistake names its line. */
+    /** Parses a catalogue of mutants. A syntax error reports its line number. */
     static List<Mutant> parse(List<String> lines) {
         List<Mutant> mutants = new ArrayList<>();
         Draft draft = null;
@@ -56,7 +56,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
         return mutants;
     }
 
-    /** A mutant while its lines are read. */
+    /** A mutant that is being parsed. */
     private static final class Draft {
         private final Mutant mutant;
         private String module = "";
@@ -93,9 +93,8 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
     }
 
     /**
-     * The sources with the fault in them.
+     * Returns the mutated source text, by class name.
      *
-     * @return source text by name of the class
      * @throws IllegalStateException if the lines to change are not there exactly once
      */
     Map<String, String> sources() throws IOException {

@@ -21,8 +21,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * Defines every class of ours anew, with the mutated ones in their places: so nothing of one mutant is seen by another,
- * or by the healthy tests in the same process.
+ * Loads its own copy of all Muster classes, substituting the mutated ones. This isolates a mutant from other mutants
+ * and from other tests in the same process.
  */
 final class MutantLoader extends ClassLoader {
     private static final String OURS = "io.muster.";
@@ -41,12 +41,7 @@ final class MutantLoader extends ClassLoader {
         return new MutantLoader(Map.of(), more);
     }
 
-    /**
-     * Compiles a mutant.
-     *
-     * @param mutant what to compile
-     * @param more where else to look for classes: unit tests of other modules
-     */
+    /** Compiles a mutant and returns its class loader. {@code more} supplies the unit tests of other modules. */
     static MutantLoader of(Mutant mutant, ClassLoader more) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
@@ -114,7 +109,7 @@ final class MutantLoader extends ClassLoader {
         }
     }
 
-    /** Keeps what the compiler writes in memory. */
+    /** Keeps the compiled classes in memory. */
     private static final class Output extends ForwardingJavaFileManager<JavaFileManager> {
         private final Map<String, ByteArrayOutputStream> written = new LinkedHashMap<>();
 

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A mutant that nothing notices is a missing test. {@code -Dmuster.mutant=MU13,MU14} hunts only these; what noticed
- * each is printed. Where that was the last time is looked at first, to save time; {@code -Dmuster.mutant.remember=true}
- * writes down the places of this time.
+ * Checks that a script, seed or test kills every mutant, and prints each killer. {@code -Dmuster.mutant=MU13,MU14}
+ * selects mutants. The recorded killer runs first to save time; {@code -Dmuster.mutant.remember=true} updates the
+ * record.
  */
 class MutationGateTest {
     private static final int AT_LEAST = 40;
@@ -138,7 +138,7 @@ class MutationGateTest {
         return found;
     }
 
-    /** The code as it is, compiled and loaded like a mutant, must pass wherever a mutant was noticed. */
+    /** Runs each killer against the unmodified code, compiled and loaded like a mutant, where it must pass. */
     private static List<Future<String>> huntsOfTheOriginal(
             Collection<String> killers, ClassLoader tests, ExecutorService hunters) throws IOException {
         Mutant.Edit edit = catalogue().getFirst().edits().getFirst();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Mistakes that no seed finds without the invariants of a single node are found by trying everything. */
+/** Tests that the exhaustive search finds bugs that seeds find only through the single-node invariants. */
 @Tag("deep")
 class SearchTest {
     @ParameterizedTest

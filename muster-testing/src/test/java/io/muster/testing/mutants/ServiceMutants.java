@@ -27,7 +27,6 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
     private final ClassLoader tests = ServiceMutants.class.getClassLoader();
     private final Set<String> passing = new HashSet<>();
 
-    /** Called by the gate. */
     public ServiceMutants() {}
 
     static List<Mutant> catalogue() throws IOException {
@@ -65,7 +64,10 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         System.out.println(mutant.id() + " " + mutant.fault() + " -> " + failure);
     }
 
-    /** Returns the failure of a test, or an empty text. A run that exceeds the limit is an error, and no kill. */
+    /**
+     * Returns the failure of a test, or an empty string. A timeout is an error and does not count as killing the
+     * mutant.
+     */
     private static String run(String test, MutantLoader loader, String variant) {
         return assertTimeoutPreemptively(
                 LIMIT,

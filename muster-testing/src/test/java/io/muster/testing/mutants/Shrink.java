@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Lets a mutant fail as it would in a build, and repeats it by the line of its report. Loaded by the mutant's own
- * loader; it speaks to the test in strings only.
+ * Runs seeds against a mutant, and repeats a failure with the command from its report. It runs in the mutant's class
+ * loader and exchanges only strings with the test.
  */
 public final class Shrink implements Function<List<String>, String> {
     static final String SMALL = "repeat the minimised run with: ";
@@ -18,10 +18,10 @@ public final class Shrink implements Function<List<String>, String> {
     public Shrink() {}
 
     /**
-     * Runs seeds until one fails, or a part of a seed.
+     * Runs seeds until one fails, or replays a minimised run.
      *
-     * @param ask first seed and number of seeds, or the command that a report has named
-     * @return the report, or id and report of the part; empty if nothing failed
+     * @param ask the first seed and the number of seeds, or the command from a report
+     * @return the failure report, preceded by the invariant's id for a replay; empty if nothing failed
      */
     @Override
     public String apply(List<String> ask) {

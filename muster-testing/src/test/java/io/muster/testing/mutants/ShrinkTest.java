@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a failing seed leaves behind, with planted bugs. {@code -Dmuster.mutant.report=true} prints the reports. */
+/** Tests the report of a failing seed, using mutants. {@code -Dmuster.mutant.report=true} prints the reports. */
 @Tag("deep")
 class ShrinkTest {
     private static final String WHOLE = "repeat with: ";

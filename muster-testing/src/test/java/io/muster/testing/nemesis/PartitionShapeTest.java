@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which directed links each shape cuts. */
+/** Tests which directed links each partition shape cuts. */
 class PartitionShapeTest {
     private final SplittableRandom random = new SplittableRandom(7);
 
@@ -44,7 +44,7 @@ class PartitionShapeTest {
 
     @ParameterizedTest
     @EnumSource(PartitionShape.class)
-    void noNodeIsCutOffFromItselfAndBothWaysAreSymmetric(PartitionShape shape) {
+    void noShapeCutsANodeFromItselfAndTwoWayCutsAreSymmetric(PartitionShape shape) {
         for (int size = 2; size <= 7; size++) {
             for (Ways ways : Ways.values()) {
                 boolean[][] cut = cut(shape, size, size - 1, ways);
@@ -59,14 +59,14 @@ class PartitionShapeTest {
     }
 
     @Test
-    void isolateOne() {
+    void isolateOneCutsOnlyTheLinksOfTheChosenNode() {
         assertEquals("0>2 1>2 2>0 2>1 2>3 3>2", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.BOTH)));
         assertEquals("2>0 2>1 2>3", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.OUT)), "mute");
         assertEquals("0>2 1>2 3>2", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.IN)), "deaf");
     }
 
     @Test
-    void split() {
+    void aSplitCutsAllLinksBetweenTwoSides() {
         assertEquals(
                 new TreeSet<>(List.of("0>1 0>2 1>0 2>0", "0>1 1>0 1>2 2>1", "0>2 1>2 2>0 2>1")),
                 all(PartitionShape.SPLIT, 3, 0, Ways.BOTH));
@@ -77,7 +77,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void ring() {
+    void aRingKeepsOnlyTheLinksBetweenNeighbours() {
         assertEquals("", text(cut(PartitionShape.RING, 3, 0, Ways.BOTH)), "three are a ring as they are");
         assertEquals("0>2 1>3 2>0 3>1", text(cut(PartitionShape.RING, 4, 0, Ways.BOTH)));
         assertEquals("0>2 1>0 2>1", text(cut(PartitionShape.RING, 3, 0, Ways.OUT)), "each reaches its successor");
@@ -85,7 +85,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void bridge() {
+    void aBridgeNodeKeepsItsLinksToBothSides() {
         assertEquals("", text(cut(PartitionShape.BRIDGE, 2, 0, Ways.BOTH)), "nobody to connect");
         assertEquals(new TreeSet<>(List.of("0>2 2>0")), all(PartitionShape.BRIDGE, 3, 1, Ways.BOTH));
         assertEquals(new TreeSet<>(List.of("0>2", "2>0")), all(PartitionShape.BRIDGE, 3, 1, Ways.OUT));
@@ -95,14 +95,14 @@ class PartitionShapeTest {
     }
 
     @Test
-    void singleLink() {
+    void singleLinkCutsExactlyOneLinkOfTheChosenNode() {
         assertEquals(new TreeSet<>(List.of("0>1 1>0", "1>2 2>1")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.BOTH));
         assertEquals(new TreeSet<>(List.of("1>0", "1>2")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.OUT));
         assertEquals(new TreeSet<>(List.of("0>1", "2>1")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.IN));
     }
 
     @Test
-    void randomGraph() {
+    void aRandomGraphAlwaysCutsALinkOfTheChosenNode() {
         assertEquals(
                 new TreeSet<>(List.of(
                         "0>1 1>0",

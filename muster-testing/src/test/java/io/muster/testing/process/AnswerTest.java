@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class AnswerTest {
     @Test
-    void fieldsOfFlatObjectsAreFound() {
+    void extractsTheFieldsOfAFlatJsonObject() {
         Answer answer = new Answer(200, "{\"a\":1,\"b\":\"x,y\",\"c\":null,\"d\":true}");
         assertEquals("1", answer.field("a"));
         assertEquals("x,y", answer.field("b"));
@@ -16,7 +16,7 @@ class AnswerTest {
     }
 
     @Test
-    void verdictsFollowTheContractAndNothingElseIsExpected() {
+    void responsesAreClassifiedByStatusCodeAndOutcome() {
         String definite = "{\"outcome\":\"DEFINITE\"}";
         String unknown = "{\"outcome\":\"UNKNOWN\"}";
         assertEquals(Verdict.OK, new Answer(201, "").verdict());

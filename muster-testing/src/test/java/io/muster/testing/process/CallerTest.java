@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What callers count and when they try again, with answers that come from a list. */
+/** Tests how callers count responses and retry, using predefined responses. */
 class CallerTest {
     private static final Answer OK = new Answer(200, "{}");
     private static final Answer UNKNOWN = new Answer(504, "{\"outcome\":\"UNKNOWN\"}");

@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Control of a process, with a shell in place of a node. */
+/** Tests process control, with a shell in place of a node. */
 class NodeProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

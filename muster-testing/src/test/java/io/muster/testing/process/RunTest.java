@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs on a service that is sound, or broken on purpose: what each check notices, and what a run leaves behind. */
+/** Tests the checks and output files of a run, with a correct service and with deliberately broken ones. */
 @Tag("deep")
 class RunTest {
     private static final Run.Load LOAD = new Run.Load(2, Duration.ofMillis(1), Duration.ofSeconds(20), 1);
@@ -34,7 +34,7 @@ class RunTest {
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
 
-    /** Writes, and remembers what it was told. */
+    /** A workload that writes and records the responses. */
     private static final class Writes implements Workload {
         private final Recorder recorder = new Recorder();
 
@@ -131,7 +131,7 @@ class RunTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aServiceThatLeaksIsFoundAndTheFailureNamesTheHistory() {
+    void aResourceLeakFailsTheRunAndTheFailureNamesTheHistoryFile() {
         for (Fault fault : List.of(Fault.LEAKS_SOCKETS, Fault.LEAKS_THREADS)) {
             String said = failure(fault, List.of(new Calm(), new Calm()));
             assertTrue(said.contains("releases its resources"), said);

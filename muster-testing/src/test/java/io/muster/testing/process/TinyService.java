@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
-/** A service of one node for the kit, in a process of its own, that may have a fault. It keeps nothing. */
+/** A minimal stateless service that runs in its own process and can have a deliberate bug. */
 final class TinyService {
     enum Fault {
         NONE,
@@ -20,7 +20,7 @@ final class TinyService {
         LEAKS_SOCKETS,
         /** Every write leaves a thread behind. */
         LEAKS_THREADS,
-        /** It has no quorum for reads, and says that it is ready. */
+        /** The service reports that it is ready, but refuses reads for lack of a quorum. */
         IS_NOT_READY
     }
 
@@ -28,7 +28,7 @@ final class TinyService {
 
     private TinyService() {}
 
-    /** Command line of a node. */
+    /** Returns the command line of a node. */
     static List<String> command(Fault fault) {
         return List.of(
                 ProcessHandle.current().info().command().orElseThrow(),
@@ -59,7 +59,7 @@ final class TinyService {
                         new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1))) {
             String request = in.readLine();
             for (String line = request; line != null && !line.isEmpty(); line = in.readLine()) {
-                // the headers say nothing that matters here
+                // Skip the headers.
             }
             if (request != null) {
                 socket.getOutputStream().write(answer(request, fault).getBytes(StandardCharsets.ISO_8859_1));

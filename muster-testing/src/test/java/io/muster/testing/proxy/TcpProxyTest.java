@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A proxy between plain sockets. */
+/** Tests the proxy with plain sockets. */
 class TcpProxyTest {
     private static final int PATIENCE_MILLIS = 20_000;
 
@@ -105,7 +105,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void heldBytesWaitWhileTheOtherDirectionGoesOnAndArriveInTheEnd() throws IOException {
+    void heldBytesArriveAfterHealingAndDoNotBlockTheOtherDirection() throws IOException {
         Ends ends = connect();
         proxy.forth().hold();
         say(ends.client, "held");
@@ -118,7 +118,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aBlackholeSwallowsOneDirectionAndTheTornConnectionIsResetWhenItHeals() throws IOException {
+    void aBlackholeDropsOneDirectionAndHealingResetsTheConnection() throws IOException {
         Ends ends = connect();
         proxy.forth().vanish();
         say(ends.client, "lost");
@@ -178,7 +178,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aHalfClosedDirectionEndsForItsReceiverAlone() throws IOException {
+    void aHalfCloseEndsTheStreamOnlyForTheReceiver() throws IOException {
         Ends ends = connect();
         assertEquals(1, proxy.forth().halfClose());
         assertEquals("", hear(ends.service, 1));
@@ -189,7 +189,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aCutDeliversOnlyAPrefix() throws IOException {
+    void cuttingAConnectionMidStreamDeliversOnlyAPrefix() throws IOException {
         Ends ends = connect();
         proxy.forth().cutAfter(3);
         say(ends.client, "frame");

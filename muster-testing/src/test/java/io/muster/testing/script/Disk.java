@@ -14,7 +14,7 @@ import java.util.List;
 
 /** The disk of a scripted node: its durable content and its pending writes. */
 final class Disk {
-    /** A log with term and vote, in the plainest way. */
+    /** A minimal in-memory log with a term and a vote. */
     static final class Log {
         private EntryId base = EntryId.ZERO;
         private final List<Entry> entries = new ArrayList<>();

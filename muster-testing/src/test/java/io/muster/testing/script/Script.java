@@ -20,13 +20,7 @@ public final class Script {
         this.lines = lines;
     }
 
-    /**
-     * Reads a script.
-     *
-     * @param name file, for messages
-     * @param text its content
-     * @return the script, not yet run
-     */
+    /** Parses a script without running it. {@code name} identifies the file in error messages. */
     public static Script parse(String name, String text) {
         return new Script(name, text.lines().toList());
     }
@@ -34,7 +28,7 @@ public final class Script {
     /**
      * Runs every command on a new cluster.
      *
-     * @return the whole text with the answers as they are now; equal to the one that was read if all is as recorded
+     * @return the script with its actual output, which equals the original text if the output matches the recording
      * @throws ScriptFailure if a command is wrong, an expectation does not hold or an invariant is broken
      */
     public String run() {

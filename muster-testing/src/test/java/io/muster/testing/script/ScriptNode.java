@@ -109,7 +109,7 @@ final class ScriptNode implements NodeView {
         return halted;
     }
 
-    /** Entries that may be applied and wait for the script to say so. */
+    /** Returns the number of committed entries that wait for the script's {@code apply} command. */
     int waitingToApply() {
         return toApply.size();
     }
@@ -147,7 +147,7 @@ final class ScriptNode implements NodeView {
         step(new Input.Tick(0));
     }
 
-    /** Stops at once; the first writes of those that are not durable may have reached the disk all the same. */
+    /** Crashes the node, keeping the first {@code kept} of its unsynced writes. */
     void stop(int kept) {
         if (replica == null) {
             throw new Mistake(name() + " is not running");
@@ -160,7 +160,7 @@ final class ScriptNode implements NodeView {
         world.highlight(name() + " stops, " + lost + " writes and " + messages + " messages are lost");
     }
 
-    /** Makes the oldest waiting writes durable; {@code told} tells whether the replica hears of it now. */
+    /** Makes the oldest pending writes durable, and reports that to the replica if {@code told} is true. */
     void makeDurable(int count, boolean told) {
         long sequence = 0;
         for (int i = 0; i < count; i++) {
@@ -175,7 +175,7 @@ final class ScriptNode implements NodeView {
         }
     }
 
-    /** Applies what waits, in order. */
+    /** Applies up to {@code count} pending entries in order. */
     void apply(int count) {
         long last = 0;
         for (int i = 0; i < count && !toApply.isEmpty(); i++) {
@@ -211,7 +211,7 @@ final class ScriptNode implements NodeView {
         }
     }
 
-    /** Gives an input to the replica and carries out what it asks for, and then what follows from that. */
+    /** Passes an input to the replica, executes its effects, and then handles the inputs that they produce. */
     void step(Input input) {
         Replica now = replica;
         if (now == null) {

@@ -44,7 +44,7 @@ class ScriptTest {
                 "forge n1 n2 append term=1 prev=3 | '3' is not an entry id: expected index@term",
                 "quiet | quiet needs a command",
             })
-    void mistakesNameFileAndLine(String command, String message) {
+    void scriptErrorsReportTheFileAndLine(String command, String message) {
         String found = mistake("# a comment\ncluster 3\n\n" + command + "\n");
         assertTrue(found.startsWith("some.script:4: " + message), found);
     }
@@ -69,7 +69,7 @@ class ScriptTest {
     }
 
     @Test
-    void aHaltMustBeExpected() {
+    void anUnexpectedReplicaHaltFailsTheScript() {
         String halting = """
                 cluster 3 disk=fast
                 elect n1
@@ -82,7 +82,7 @@ class ScriptTest {
     }
 
     @Test
-    void aBrokenInvariantEndsTheScriptWithItsFacts() {
+    void aViolatedInvariantFailsTheScriptWithItsDetails() {
         // an acknowledgement of entries that n2 has never seen: commit without a majority
         String found = mistake("""
                 cluster 3 disk=fast

@@ -138,7 +138,7 @@ final class ScriptWorld {
         return Speech.node(message.from()) + " -> " + text(message);
     }
 
-    /** A message arrives; at a node that does not run it is lost. */
+    /** Delivers a message, or drops it if the receiver is down. */
     void deliver(Message message) {
         wire.remove(message);
         ScriptNode to = nodes().get((int) message.to() - 1);
@@ -150,7 +150,7 @@ final class ScriptWorld {
         }
     }
 
-    /** Delivers, makes durable and applies among some nodes until nothing moves. */
+    /** Delivers messages, syncs writes and applies entries among the given nodes until nothing changes. */
     void stabilize(List<ScriptNode> among) {
         Set<Long> keys = new LinkedHashSet<>();
         among.forEach(node -> keys.add(node.key()));
@@ -183,7 +183,7 @@ final class ScriptWorld {
         return true;
     }
 
-    /** Makes one node the leader with the help of some others: they forget their leader, it campaigns. */
+    /** Elects a node: the given voters forget their leader, and the node campaigns. */
     void elect(ScriptNode winner, List<ScriptNode> voters) {
         quietly(() -> {
             for (ScriptNode voter : voters) {

@@ -60,7 +60,7 @@ class ScriptsTest {
     }
 
     @Test
-    void thereAreScripts() {
+    void theScriptDirectoryIsNotEmpty() {
         assertTrue(files().size() > 35, "scripts found: " + files().size());
     }
 

@@ -31,7 +31,7 @@ final class Snapshots {
         return saved;
     }
 
-    /** The state machine begins with what is on the disk. */
+    /** Initializes the state machine from the stored snapshot. */
     void start() {
         SnapshotMark found = saved;
         applied = found == null ? EntryId.ZERO : found.last();
@@ -44,7 +44,7 @@ final class Snapshots {
         members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
     }
 
-    /** Makes the state of the node durable; {@code told} tells whether its replica hears of it. */
+    /** Takes a durable snapshot, and reports it to the replica if {@code told} is true. */
     void take(long retain, boolean told) {
         if (applied.index() == 0) {
             throw new Mistake(node.name() + " has applied nothing");

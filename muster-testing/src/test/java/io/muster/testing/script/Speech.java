@@ -27,7 +27,7 @@ final class Speech {
         return id.index() + "@" + id.term();
     }
 
-    /** A payload that shows its name, filled up to a size. */
+    /** Returns a payload that contains the name, padded to the given size. */
     static Payload payload(String name, int size) {
         String text = name + String.valueOf(FILLER).repeat(Math.max(0, size - name.length()));
         return Payload.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -66,7 +66,7 @@ final class Speech {
                 };
     }
 
-    /** The word by which scripts choose messages. */
+    /** Returns the name of a message's type in the script language. */
     static String kind(Message message) {
         return switch (message) {
             case Message.Append m -> "append";

@@ -68,7 +68,7 @@ enum Verb {
                                 .toList()));
     }
 
-    /** Carries commands out on one cluster. */
+    /** Executes commands on one cluster. */
     static final class Runner {
         private static final List<String> KINDS = List.of(
                 "append",

@@ -48,7 +48,7 @@ final class Wire {
         return underway.stream().filter(chosen).toList();
     }
 
-    /** Takes one message off the wire: this very one, not an equal one. */
+    /** Removes a message in flight, comparing by identity. */
     void remove(Message message) {
         for (int i = 0; i < underway.size(); i++) {
             if (underway.get(i) == message) {
@@ -58,7 +58,7 @@ final class Wire {
         }
     }
 
-    /** A node stopped: connections to it break, and what was under way is gone. */
+    /** Drops the messages in flight to or from a stopped node and returns their number. */
     int lose(long node) {
         int before = underway.size();
         underway.removeIf(message -> message.from() == node || message.to() == node);

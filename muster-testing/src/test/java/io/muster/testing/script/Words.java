@@ -36,7 +36,7 @@ final class Words {
         return taken < plain.size();
     }
 
-    /** The next plain word. */
+    /** Consumes and returns the next positional argument. */
     String word(String meaning) {
         if (!more()) {
             throw new Mistake(verb + " needs " + meaning);
@@ -44,7 +44,7 @@ final class Words {
         return plain.get(taken++);
     }
 
-    /** Takes the next plain word if it is this one. */
+    /** Consumes the next positional argument if it equals the given word. */
     boolean skip(String word) {
         boolean there = more() && plain.get(taken).equals(word);
         if (there) {
@@ -53,7 +53,7 @@ final class Words {
         return there;
     }
 
-    /** Takes the last plain word if it is this one. */
+    /** Consumes the last positional argument if it equals the given word. */
     boolean takeLast(String word) {
         boolean there = more() && plain.getLast().equals(word);
         if (there) {
@@ -62,7 +62,7 @@ final class Words {
         return there;
     }
 
-    /** What follows the verb, as a line of its own. */
+    /** Parses the text after the verb as a command of its own. */
     Words rest() {
         String rest = line.trim().substring(verb.length());
         if (rest.isBlank()) {
@@ -92,7 +92,7 @@ final class Words {
         return given == null ? otherwise : toNumber(key, given);
     }
 
-    /** All options that are left, in the order of the line. */
+    /** Returns the remaining options in their original order. */
     Map<String, String> options() {
         Map<String, String> rest = new LinkedHashMap<>(options);
         options.clear();

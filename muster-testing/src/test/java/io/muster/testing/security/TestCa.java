@@ -26,7 +26,10 @@ final class TestCa {
     private final X500Principal name;
 
     record Issued(PrivateKey key, X509Certificate certificate) {
-        /** Writes one PEM file with the key and the certificate and one with the CAs, and returns their keys. */
+        /**
+         * Writes one PEM file with the key and certificate and one with the CAs, and returns the configuration that
+         * names them.
+         */
         Map<String, String> write(Path directory, TestCa... trusted) throws Exception {
             StringBuilder roots = new StringBuilder();
             for (TestCa ca : trusted) {

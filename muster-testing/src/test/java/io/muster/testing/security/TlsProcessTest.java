@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes with the production preset, connected through proxies. */
+/** Tests TLS between three real processes with the production preset, connected through proxies. */
 @Tag("deep")
 class TlsProcessTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -123,7 +123,7 @@ class TlsProcessTest {
         void apply(String id) throws Exception;
     }
 
-    /** Takes each step on all nodes while every node gets writes, of which none may fail. */
+    /** Runs each credential rotation step on all nodes under write load, and asserts that no write fails. */
     private void rotateUnderLoad(Step... steps) throws Exception {
         AtomicBoolean running = new AtomicBoolean(true);
         AtomicLong written = new AtomicLong();
@@ -169,7 +169,7 @@ class TlsProcessTest {
     }
 
     @Test
-    void aSecretHidesValuesRotatesUnderLoadAndExcludesOthers() throws Exception {
+    void aSharedSecretEncryptsTrafficRotatesUnderLoadAndRejectsOtherNodes() throws Exception {
         for (String id : IDS) {
             configure(
                     id,
@@ -195,7 +195,7 @@ class TlsProcessTest {
     }
 
     @Test
-    void certificatesHideValuesRotateUnderLoadAndExcludeOthers() throws Exception {
+    void certificatesEncryptTrafficRotateUnderLoadAndRejectOtherNodes() throws Exception {
         TestCa old = new TestCa("old");
         TestCa ca = new TestCa("new");
         for (String id : IDS) {
@@ -228,7 +228,7 @@ class TlsProcessTest {
     }
 
     @Test
-    void withoutCredentialsTheProxiesSeeThePlantedValue() throws IOException {
+    void withoutCredentialsWrittenValuesAreVisibleOnTheWire() throws IOException {
         for (String id : IDS) {
             configure(id, Map.of());
         }

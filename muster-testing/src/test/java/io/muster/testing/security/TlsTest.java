@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in this process, on loopback sockets. */
+/** Tests TLS between in-process nodes on loopback sockets. */
 class TlsTest {
     static final String SECRET = "first-0123456789abcdef0123456789abcdef";
     static final String OTHER = "other-0123456789abcdef0123456789abcdef";
@@ -98,7 +98,7 @@ class TlsTest {
     }
 
     @Test
-    void onlyTheSecretOpensANode() {
+    void aNodeAcceptsOnlyPeersWithItsSecret() {
         MusterNode node = start(1, SECURED, "");
         assertTrue(Probe.answered(port(1), "x", Probe.config("x", SECURED)));
         assertRejected("tls_required", "x", Probe.config("x", Map.of()));
@@ -111,7 +111,7 @@ class TlsTest {
     }
 
     @Test
-    void aNodeWithASecretSendsNothingToAPlainNodeWhichWarnsInProduction() {
+    void aNodeWithoutTlsWarnsInProductionAndCannotTalkToOneThatRequiresTls() {
         MusterNode plain = start(1, Map.of("muster.preset", "production"), "");
         assertTrue(plain.status().warning().startsWith("MUSTER-0720"));
         assertRejected("bad_magic", "x", Probe.config("x", SECURED));
@@ -120,7 +120,7 @@ class TlsTest {
     }
 
     @Test
-    void onlyAValidCertificateForTheClaimedIdOpensANode() throws Exception {
+    void aNodeAcceptsOnlyAValidCertificateForTheClaimedId() throws Exception {
         TestCa ca = new TestCa("cluster");
         MusterNode node = start(1, ca.issue("n1", "EC", Duration.ofDays(10)).write(directory.resolve("own"), ca), "");
         Path files = directory.resolve("probe");
@@ -164,7 +164,7 @@ class TlsTest {
 
     @Test
     @Tag("deep")
-    void aClusterBootstrapsFromAddressesAndShowsNothingOnTheWire() {
+    void aClusterBootstrapsFromAddressesWithoutSendingPlaintext() {
         LinkedHashMap<String, Integer> targets = new LinkedHashMap<>();
         List.of(1, 2).forEach(i -> targets.put("n" + i, port(i)));
         try (Links links = new Links(targets)) {
@@ -212,7 +212,7 @@ class TlsTest {
 
     @Test
     @Tag("deep")
-    void aBadFileChangesNothingAndANewSecretDisconnectsHoldersOfTheOld() throws IOException {
+    void anInvalidSecretFileIsIgnoredAndANewSecretDisconnectsPeersWithTheOldOne() throws IOException {
         Path file = directory.resolve("secrets/secret");
         String peers = "n1=127.0.0.1:" + port(1) + ",n2=127.0.0.1:" + port(2);
         MusterNode node = start(1, Map.of("muster.auth.secret-file", TestCa.replace(file, SECRET + "\r\n")), peers);

@@ -19,7 +19,7 @@ class FaultAtlasTest {
 
     @ParameterizedTest
     @CsvSource({"1,0", "2,0", "3,1", "4,1", "5,2", "7,3"})
-    void neverMoreThanAMinorityIsDestroyed(int nodes, int most) {
+    void disksAreDestroyedOnAtMostAMinorityOfNodes(int nodes, int most) {
         SimWorld world = world(nodes);
         long destroyed = world.nodes().stream().filter(world.atlas()::destroy).count();
         assertEquals(most, destroyed);
@@ -28,7 +28,7 @@ class FaultAtlasTest {
     }
 
     @Test
-    void aDestroyedDiskMayBeDestroyedFurther() {
+    void anAlreadyDamagedDiskMayBeDamagedAgain() {
         SimWorld world = world(3);
         assertTrue(world.atlas().destroy(world.node(1)));
         assertTrue(world.atlas().destroy(world.node(1)));

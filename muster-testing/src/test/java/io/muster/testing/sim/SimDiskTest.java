@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Each fault of a simulated disk does what it says, and counts that it did. */
+/** Tests the effect and the counter of each simulated disk fault. */
 class SimDiskTest {
     private static final String SEGMENT = "log/0000000000000001.seg";
     private static final String OTHER = "log/0000000000000002.seg";
@@ -28,7 +28,7 @@ class SimDiskTest {
     private final Counts counts = new Counts();
     private final SimDisk disk = new SimDisk(new SplittableRandom(1), counts, place -> {});
 
-    /** A file of zeros that is durable, with its name. */
+    /** Creates a zero-filled file whose content and directory entry are durable. */
     private LogDevice.File durable(String name) {
         LogDevice.File file = disk.create(name, SIZE);
         file.force();
@@ -267,7 +267,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aMisdirectedWriteLandsElsewhereAndItsPlaceKeepsWhatItHeld() {
+    void aMisdirectedWriteLeavesItsIntendedPositionUnchanged() {
         LogDevice.File file = durable(SEGMENT);
         LogDevice.File other = durable(OTHER);
         file.write(512, bytes(512, 1));
@@ -283,7 +283,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aWriteOfThePastMayTurnOutToBeMisplaced() {
+    void aCompletedWriteCanBeMovedToAWrongPosition() {
         LogDevice.File file = durable(SEGMENT);
         durable(OTHER);
         file.write(512, bytes(512, 1));
@@ -329,7 +329,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aWipedDirectoryIsEmptyForGood() {
+    void wipingADirectoryIsDurable() {
         durable(SEGMENT);
         assertTrue(disk.lock());
         assertThrows(IllegalStateException.class, disk::wipe);
@@ -342,7 +342,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aDirectoryGoesBackToAnEarlierState() {
+    void aDirectoryCanBeRolledBackToAnEarlierCopy() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         SimDisk.Image image = disk.snapshot();
@@ -361,7 +361,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theMachineStopsInsideAChosenOperation() {
+    void theMachineCrashesDuringAChosenDiskOperation() {
         LogDevice.File file = durable(SEGMENT);
         disk.crashAfter(1);
         file.write(0, bytes(512, 1));

@@ -9,11 +9,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Links and connections by themselves. */
+/** Tests simulated links and connections without nodes. */
 class SimNetworkTest {
     private static final byte[] FRAME = new byte[1_000];
 
-    /** Writes down what arrives. */
+    /** Records the frames that arrive. */
     private final class Receiver implements SimNetwork.Station {
         private final List<Long> frames = new ArrayList<>();
         private final List<Boolean> connections = new ArrayList<>();
@@ -97,7 +97,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aNewConnectionDoesNotWaitBehindWhatWasUnderWayInTheOldOne() {
+    void aNewConnectionIsNotDelayedByTheBacklogOfTheOldOne() {
         network.narrow(0, 1, 1);
         send(100_000);
         network.narrow(0, 1, 1_000_000);

@@ -139,7 +139,7 @@ class SnapshotsOnSimDiskTest {
         stopEverywhere(INSTALLED, () -> install(NEW));
     }
 
-    /** A power loss may keep the rename of a file and forget that its name stood for another one before. */
+    /** A power loss may keep a rename but lose the earlier replacement of the file under that name. */
     @Test
     void anAbandonedSnapshotIsNotMistakenForALaterOneOfTheSameName() {
         for (int round = 0; round < 100; round++) {

@@ -21,7 +21,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** The contract notices logs that are wrong in one thing, each by the test that is meant for it. */
+/** Tests that each deliberate defect of a log fails the contract test that covers it. */
 final class BrokenLogsTest {
     /** Writes fsynced data to disk only at a clean stop. */
     static final class Lazy extends LogStoreContract {
@@ -66,7 +66,7 @@ final class BrokenLogsTest {
         }
     }
 
-    /** The flaws of these are seen without a restart. */
+    /** The base class for defective logs whose defect shows without a restart. */
     abstract static class InMemory extends LogStoreContract {
         abstract LogStore flawed(LogStore good);
 
@@ -174,14 +174,14 @@ final class BrokenLogsTest {
     void eachDefectFailsItsContractTest() {
         Map<Class<? extends LogStoreContract>, String> flaws = new LinkedHashMap<>();
         flaws.put(Lazy.class, "syncedWritesSurviveACrash");
-        flaws.put(Careless.class, "refusesAnotherOwner");
+        flaws.put(Careless.class, "refusesToOpenTheLogOfAnotherNodeOrCluster");
         flaws.put(ForgetsVotes.class, "keepsTheNewestHardState");
-        flaws.put(NeverCompacts.class, "aCompactedLogStartsAfterItsBase");
+        flaws.put(NeverCompacts.class, "aCompactedLogStartsAfterTheCompactionPoint");
         flaws.put(StopsShort.class, "readsBackWhatWasWritten");
-        flaws.put(ReadsTooMuch.class, "readsAtLeastOneEntryAndNoMoreThanFit");
+        flaws.put(ReadsTooMuch.class, "aReadReturnsAtLeastOneEntryAndOtherwiseKeepsToItsByteLimit");
         flaws.put(TakesEverything.class, "refusesASecondVoteInATerm");
         flaws.put(OneForAll.class, "groupsDoNotDisturbEachOther");
-        flaws.put(NeverForgets.class, "aForgottenGroupIsGoneAndLeavesTheOthersAlone");
+        flaws.put(NeverForgets.class, "forgettingAGroupDeletesOnlyItsData");
         List<String> missed = new ArrayList<>();
         flaws.forEach((log, test) -> {
             if (failures(log, test) != 1) {
@@ -191,7 +191,7 @@ final class BrokenLogsTest {
         assertEquals(List.of(), missed);
     }
 
-    /** How often a test of a contract fails. */
+    /** Runs one test of a contract and returns the number of failures. */
     static long failures(Class<?> contract, String test) {
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectMethod(contract, test))

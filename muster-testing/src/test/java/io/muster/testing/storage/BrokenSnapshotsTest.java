@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The contract notices stores that are wrong in one thing, each by the test that is meant for it. */
+/** Tests that each deliberate defect of a snapshot store fails the contract test that covers it. */
 final class BrokenSnapshotsTest {
     /** Delegates to a correct store. Subclasses add a defect. */
     private static class Passing implements SnapshotStore {
@@ -163,12 +163,12 @@ final class BrokenSnapshotsTest {
     void eachDefectFailsItsContractTest() {
         Map<Class<? extends SnapshotStoreContract>, String> flaws = new LinkedHashMap<>();
         flaws.put(Forgetful.class, "onlyCommittedSnapshotsSurviveACrash");
-        flaws.put(Careless.class, "refusesAnotherCluster");
+        flaws.put(Careless.class, "refusesToOpenTheSnapshotsOfAnotherCluster");
         flaws.put(BelievesEverything.class, "aCorruptedDownloadIsRefused");
         flaws.put(BeginsAnew.class, "anInterruptedDownloadResumes");
         flaws.put(HidesDamage.class, "damageIsDetectedAndRemembered");
         flaws.put(OldestFirst.class, "aSnapshotIsKeptUntilItsLastReaderCloses");
-        flaws.put(NeverForgets.class, "aForgottenGroupIsGoneAndLeavesTheOthersAlone");
+        flaws.put(NeverForgets.class, "forgettingAGroupDeletesOnlyItsData");
         List<String> missed = new ArrayList<>();
         flaws.forEach((store, test) -> {
             if (BrokenLogsTest.failures(store, test) != 1) {
