@@ -20,7 +20,7 @@ final class Leader implements RoleState {
     private final Replication replication;
     private final Reconfiguration reconfiguration;
     private final LeadershipTransfer transfer;
-    private final ReadRounds reads = new ReadRounds();
+    private final ReadRounds reads;
     private final LeaderLease lease;
     private final Quiescence quiescence;
     private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
@@ -37,6 +37,7 @@ final class Leader implements RoleState {
         this.replication = new Replication(state, state.log.lastIndex() + 1);
         this.reconfiguration = new Reconfiguration(state, replication);
         this.lease = new LeaderLease(state.config.timing());
+        this.reads = new ReadRounds(state, lease);
         this.transfer = new LeadershipTransfer(state, replication, lease);
         this.quiescence = new Quiescence(state, replication);
         state.quiescentUntil = ReplicaState.NEVER;
@@ -264,9 +265,8 @@ final class Leader implements RoleState {
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= index) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;
         }
-        List<ReadRounds.Waiting> early = reads.takeEarly();
-        if (!early.isEmpty()) {
-            startReads(early);
+        if (reads.awaitsFirstCommit()) {
+            reads.firstCommit(this::startRound);
         }
         Entry end = reconfiguration.end();
         if (end != null) {
@@ -298,14 +298,12 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
-        throw new InvariantViolation(
-                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw secondLeader(message);
     }
 
     @Override
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
-        throw new InvariantViolation(
-                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw secondLeader(message);
     }
 
     @Override
@@ -334,7 +332,7 @@ final class Leader implements RoleState {
             replication.beaten(from, message);
             long confirmed = replication.confirmedRound();
             lease.confirmed(confirmed);
-            answer(reads.takeConfirmed(confirmed));
+            reads.confirm(confirmed);
             quiescence.answered(from, message);
         } else {
             quiescence.wake();
@@ -356,67 +354,13 @@ final class Leader implements RoleState {
 
     private void ask(long reader, long read, boolean byLease) {
         quiescence.wake();
-        ReadRounds.Waiting asked = new ReadRounds.Waiting(reader, read, state.commit(), 0);
-        if (byLease) {
-            lease.want(state.now());
-        }
-        if (reads.size() >= state.config.limits().pendingReads()) {
-            refuseRead(asked, new Refusal.Overloaded("pending reads"));
-        } else if (state.committedInTerm()) {
-            // A local reader has already checked the lease against the clock, which is more recent than the tick.
-            if (byLease && reader != 0 && state.now() < lease.end()) {
-                answer(List.of(asked));
-            } else {
-                startReads(List.of(asked));
-            }
-        } else {
-            reads.addEarly(reader, read);
-        }
+        reads.request(reader, read, byLease, this::startRound);
     }
 
-    private void startReads(List<ReadRounds.Waiting> asked) {
-        if (state.decidesAlone()) {
-            for (ReadRounds.Waiting each : asked) {
-                reads.add(new ReadRounds.Waiting(each.reader(), each.read(), state.commit(), 0));
-            }
-            // Also answer the reads that arrived while there were other voters.
-            answer(reads.takeConfirmed(Long.MAX_VALUE));
-            return;
-        }
-        // The confirming round must start after the reads arrived, and its number is never reused (RD2).
+    /** Starts a heartbeat round and returns its number. */
+    private long startRound() {
         beat();
-        for (ReadRounds.Waiting each : asked) {
-            reads.add(new ReadRounds.Waiting(each.reader(), each.read(), state.commit(), round));
-        }
-    }
-
-    private void answer(List<ReadRounds.Waiting> confirmed) {
-        for (ReadRounds.Waiting each : confirmed) {
-            if (each.reader() == 0) {
-                state.effects.add(new Effect.AnswerRead(each.read(), each.index()));
-            } else {
-                state.effects.send(readReply(each, true));
-            }
-        }
-    }
-
-    private void refuseRead(ReadRounds.Waiting read, Refusal refusal) {
-        if (read.reader() == 0) {
-            state.effects.add(new Effect.RefuseRead(read.read(), refusal));
-        } else {
-            state.effects.send(readReply(read, false));
-        }
-    }
-
-    private Message readReply(ReadRounds.Waiting to, boolean granted) {
-        return new Message.ReadIndexReply(
-                state.config.group(),
-                state.config.self(),
-                to.reader(),
-                state.term(),
-                to.read(),
-                granted,
-                granted ? to.index() : 0);
+        return round;
     }
 
     @Override
@@ -473,14 +417,12 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onAppend(Message.Append message) {
-        throw new InvariantViolation(
-                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw secondLeader(message);
     }
 
     @Override
     public RoleState onHeartbeat(Message.Heartbeat message) {
-        throw new InvariantViolation(
-                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw secondLeader(message);
     }
 
     @Override
@@ -491,8 +433,11 @@ final class Leader implements RoleState {
     @Override
     public void leave() {
         quiescence.leave();
-        for (ReadRounds.Waiting each : reads.takeAll()) {
-            refuseRead(each, new Refusal.NotLeader(0));
-        }
+        reads.refuseAll();
+    }
+
+    private static InvariantViolation secondLeader(Message message) {
+        return new InvariantViolation(
+                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 }

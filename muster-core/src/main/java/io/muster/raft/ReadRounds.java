@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Confirms linearizable reads on the leader with the ReadIndex protocol (Raft thesis, section 6.4). A read records the
@@ -19,45 +20,109 @@ final class ReadRounds {
      * @param index commit index at arrival, meaningless while it waits for the first commit
      * @param round the round that confirms it
      */
-    record Waiting(long reader, long read, long index, long round) {}
+    private record Waiting(long reader, long read, long index, long round) {}
 
-    private final Deque<Waiting> confirmed = new ArrayDeque<>();
+    private final ReplicaState state;
+    private final LeaderLease lease;
+
+    /** The reads that wait for a majority to answer their heartbeat round, oldest first. */
+    private final Deque<Waiting> unconfirmed = new ArrayDeque<>();
+
+    /** The reads that arrived before the first commit of the term. */
     private final List<Waiting> early = new ArrayList<>();
 
+    ReadRounds(ReplicaState state, LeaderLease lease) {
+        this.state = state;
+        this.lease = lease;
+    }
+
     int size() {
-        return confirmed.size() + early.size();
+        return unconfirmed.size() + early.size();
     }
 
-    /** Queues a read that arrived before the first commit of the term. */
-    void addEarly(long reader, long read) {
-        early.add(new Waiting(reader, read, 0, 0));
-    }
-
-    /** Removes and returns the reads that arrived before the first commit of the term. */
-    List<Waiting> takeEarly() {
-        List<Waiting> taken = List.copyOf(early);
-        early.clear();
-        return taken;
-    }
-
-    void add(Waiting waiting) {
-        confirmed.addLast(waiting);
-    }
-
-    /** Removes and returns the reads that are confirmed once a majority has answered the given heartbeat round. */
-    List<Waiting> takeConfirmed(long round) {
-        List<Waiting> taken = new ArrayList<>();
-        while (!confirmed.isEmpty() && confirmed.peekFirst().round <= round) {
-            taken.add(confirmed.removeFirst());
+    /** Answers, refuses or queues a read. {@code newRound} starts a heartbeat round and returns its number. */
+    void request(long reader, long read, boolean byLease, LongSupplier newRound) {
+        Waiting request = new Waiting(reader, read, state.commit(), 0);
+        if (byLease) {
+            lease.want(state.now());
         }
-        return taken;
+        if (size() >= state.config.limits().pendingReads()) {
+            refuse(request, new Refusal.Overloaded("pending reads"));
+        } else if (state.committedInTerm()) {
+            // A local reader has already checked the lease against the clock, which is more recent than the tick.
+            if (byLease && reader != 0 && state.now() < lease.end()) {
+                answer(request);
+            } else {
+                start(List.of(request), newRound);
+            }
+        } else {
+            early.add(request);
+        }
     }
 
-    /** Removes and returns all pending reads. */
-    List<Waiting> takeAll() {
-        List<Waiting> taken = new ArrayList<>(takeEarly());
-        taken.addAll(confirmed);
-        confirmed.clear();
-        return taken;
+    boolean awaitsFirstCommit() {
+        return !early.isEmpty();
+    }
+
+    /** Starts confirming the reads that waited for the first commit of the term. */
+    void firstCommit(LongSupplier newRound) {
+        List<Waiting> requests = List.copyOf(early);
+        early.clear();
+        start(requests, newRound);
+    }
+
+    private void start(List<Waiting> requests, LongSupplier newRound) {
+        boolean soleVoter = state.decidesAlone();
+        // The confirming round must start after the reads arrived, and its number is never reused (RD2).
+        long round = soleVoter ? 0 : newRound.getAsLong();
+        for (Waiting each : requests) {
+            unconfirmed.addLast(new Waiting(each.reader(), each.read(), state.commit(), round));
+        }
+        if (soleVoter) {
+            // This also answers the reads that arrived while there were other voters.
+            confirm(Long.MAX_VALUE);
+        }
+    }
+
+    /** Answers the reads of all heartbeat rounds up to the given one, which a majority has acknowledged. */
+    void confirm(long round) {
+        while (!unconfirmed.isEmpty() && unconfirmed.peekFirst().round <= round) {
+            answer(unconfirmed.removeFirst());
+        }
+    }
+
+    /** Refuses all pending reads because the leadership has ended. */
+    void refuseAll() {
+        early.forEach(each -> refuse(each, new Refusal.NotLeader(0)));
+        early.clear();
+        unconfirmed.forEach(each -> refuse(each, new Refusal.NotLeader(0)));
+        unconfirmed.clear();
+    }
+
+    private void answer(Waiting read) {
+        if (read.reader() == 0) {
+            state.effects.add(new Effect.AnswerRead(read.read(), read.index()));
+        } else {
+            state.effects.send(reply(read, true));
+        }
+    }
+
+    private void refuse(Waiting read, Refusal refusal) {
+        if (read.reader() == 0) {
+            state.effects.add(new Effect.RefuseRead(read.read(), refusal));
+        } else {
+            state.effects.send(reply(read, false));
+        }
+    }
+
+    private Message reply(Waiting to, boolean granted) {
+        return new Message.ReadIndexReply(
+                state.config.group(),
+                state.config.self(),
+                to.reader(),
+                state.term(),
+                to.read(),
+                granted,
+                granted ? to.index() : 0);
     }
 }
