@@ -1,8 +1,6 @@
 package io.muster.testing;
 
 import io.muster.raft.InvariantViolation;
-import io.muster.raft.Status;
-import io.muster.testing.checker.NodeView;
 import io.muster.testing.host.Beans;
 import io.muster.testing.host.Machine;
 import io.muster.testing.host.Settings;
@@ -146,33 +144,13 @@ public final class Sim implements AutoCloseable {
      * @return the id of the leader
      */
     public String leader() {
-        await("a leader that a majority follows", () -> leading() != null);
-        String leader = leading();
+        SimQueries queries = new SimQueries(world);
+        await("a leader that a majority follows", () -> queries.firstGroupLeader() != null);
+        String leader = queries.firstGroupLeader();
         if (leader == null) {
             throw new IllegalStateException("the leader disappeared after it was found");
         }
         return leader;
-    }
-
-    private @Nullable String leading() {
-        for (SimNode node : world.nodes()) {
-            if (!world.groups().isEmpty() && node.leads() && !node.still()) {
-                long followers = world.nodes().stream()
-                        .filter(each -> each.running() && !each.still() && talk(node, each))
-                        .filter(each -> each.status().leader() == node.key())
-                        .filter(each -> each.status().term() == node.status().term())
-                        .count();
-                if (followers > world.nodes().size() / 2) {
-                    return node.name();
-                }
-            }
-        }
-        return null;
-    }
-
-    private boolean talk(SimNode one, SimNode other) {
-        return !world.network().isCut(one.index(), other.index())
-                && !world.network().isCut(other.index(), one.index());
     }
 
     /**
@@ -361,21 +339,9 @@ public final class Sim implements AutoCloseable {
     /** Waits until all running nodes have applied the same log, so that their states have been compared. */
     public void converge() {
         await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
-                .allMatch(group -> converged(world.nodes(), world.groups().indexOf(group))));
+                .allMatch(group ->
+                        SimQueries.converged(world.nodes(), world.groups().indexOf(group))));
         check();
-    }
-
-    static boolean converged(List<SimNode> nodes, int group) {
-        List<Status> running = nodes.stream()
-                .filter(SimNode::running)
-                .map(node -> node.view(group))
-                .map(NodeView::status)
-                .toList();
-        return !running.isEmpty()
-                && running.stream()
-                        .allMatch(each -> each.last() == running.getFirst().last()
-                                && each.commit() == each.last()
-                                && each.applied() == each.last());
     }
 
     /**

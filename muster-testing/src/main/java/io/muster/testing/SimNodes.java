@@ -119,10 +119,10 @@ public final class SimNodes implements AutoCloseable {
      * @return the id of the leader
      */
     public String leader(String group) {
-        SimLeaders leaders = new SimLeaders(world, this::node);
-        runUntil(
-                "a leader of group " + group, PATIENCE, () -> !leaders.of(group).isEmpty());
-        return leaders.of(group).getFirst();
+        SimQueries queries = new SimQueries(world);
+        runUntil("a leader of group " + group, PATIENCE, () -> !queries.leaders(group, this::node)
+                .isEmpty());
+        return queries.leaders(group, this::node).getFirst();
     }
 
     /**
@@ -316,7 +316,7 @@ public final class SimNodes implements AutoCloseable {
             runUntil(
                     "equal logs of group " + name + " on all running nodes; heal the network first",
                     PATIENCE,
-                    () -> Sim.converged(holders(name), group));
+                    () -> SimQueries.converged(holders(name), group));
             List<ClusterStatus> all = holders(name).stream()
                     .map(holder -> node(holder.name()).status(name))
                     .toList();

@@ -79,6 +79,11 @@ public final class Ledger {
         return index <= last && index <= other.last && hashes[(int) index] == other.hashes[(int) index];
     }
 
+    /** Appends the term and the chained hash of an entry. */
+    public void add(Entry entry) {
+        add(entry.term(), chain(hashAt(last), entry));
+    }
+
     /** Appends an entry, given its term and the hash of the log that ends with it. */
     public void add(long term, long hash) {
         int at = (int) ++last;

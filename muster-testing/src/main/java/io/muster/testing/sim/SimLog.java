@@ -41,7 +41,7 @@ final class SimLog implements LogStore {
             long last = restored.terms().lastIndex();
             while (found.last() < last) {
                 for (Entry entry : log.read(group, found.last() + 1, last, Long.MAX_VALUE)) {
-                    found.add(entry.term(), Ledger.chain(found.hashAt(found.last()), entry));
+                    found.add(entry);
                 }
             }
             // The node would mistake an exception here for a log failure.

@@ -5,47 +5,25 @@ import io.muster.raft.Effect;
 import io.muster.raft.Entry;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
-import io.muster.raft.Membership;
 import io.muster.raft.Message;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
+import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Journal;
 import io.muster.testing.checker.Ledger;
-import io.muster.testing.checker.NodeView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The checkers' view of one group's replica on one node, across all its incarnations. */
-final class SimReplica implements NodeView {
-    private static final Status NOTHING = new Status(
-            Role.FOLLOWER,
-            0,
-            0,
-            0,
-            0,
-            0,
-            0,
-            0,
-            -1,
-            Membership.NONE,
-            0,
-            Membership.NONE,
-            0,
-            0,
-            Status.Backlog.NONE,
-            List.of());
+final class SimReplica extends AbstractNodeView {
 
     private final SimNode node;
     private final SimGroup group;
     private final long key;
-    private final Journal journal;
     private @Nullable ReplicaConfig config;
-    private Status status = NOTHING;
-    private Status before = NOTHING;
-    private @Nullable Input given;
     private long tick;
     // Whether the replica has been created since the node last started.
     private boolean stepping;
@@ -54,10 +32,10 @@ final class SimReplica implements NodeView {
     private @Nullable Journal beforeDrop;
 
     SimReplica(SimNode node, SimGroup group) {
+        super(group.committed());
         this.node = node;
         this.group = group;
         this.key = node.key();
-        this.journal = new Journal(group.committed());
     }
 
     SimGroup group() {
@@ -87,8 +65,7 @@ final class SimReplica implements NodeView {
 
     /** Discards the last status, which is meaningless after a restore or a forced new cluster. */
     void forgetStatus() {
-        status = NOTHING;
-        before = NOTHING;
+        reset(NOT_STARTED);
     }
 
     boolean isForgotten() {
@@ -115,8 +92,7 @@ final class SimReplica implements NodeView {
         stepping = true;
         config = told;
         tick = 0;
-        status = first;
-        before = first;
+        reset(first);
         given = null;
         group.checkers().started(this);
     }
@@ -258,25 +234,5 @@ final class SimReplica implements NodeView {
     @Override
     public int incarnation() {
         return node.incarnation();
-    }
-
-    @Override
-    public Status status() {
-        return status;
-    }
-
-    @Override
-    public Status before() {
-        return before;
-    }
-
-    @Override
-    public @Nullable Input given() {
-        return given;
-    }
-
-    @Override
-    public Journal journal() {
-        return journal;
     }
 }

@@ -19,11 +19,10 @@ import io.muster.raft.Status;
 import io.muster.raft.Write;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
 /** A fake node that reports to the checkers whatever a test specifies, whether legal or not. */
-final class Actor implements NodeView {
+final class Actor extends AbstractNodeView {
     static final int GROUP = 1;
     static final int ELECTION = 100;
     static final int BINDING = 26;
@@ -31,17 +30,14 @@ final class Actor implements NodeView {
 
     private final Checkers checkers;
     private final ReplicaConfig config;
-    private final Journal journal = new Journal(new CommittedLog());
     private long sequence;
-    Status status = status(Role.FOLLOWER, 0, 0, 0);
-    private Status before = status;
-    private @Nullable Input given;
     private boolean inStep;
     private Membership members;
     private long membersIndex;
 
     /** Creates one of several voters, which reports to the given checkers. */
     Actor(Checkers checkers, long key, int voters) {
+        super(new CommittedLog());
         this.checkers = checkers;
         this.config = new ReplicaConfig(
                 key,
@@ -92,8 +88,7 @@ final class Actor implements NodeView {
 
     /** Sets the status without notifying the checkers. */
     Actor is(Role role, long term, long leader, long index) {
-        status = knowingAll(status(role, term, leader, index));
-        before = status;
+        reset(knowingAll(status(role, term, leader, index)));
         return this;
     }
 
@@ -199,47 +194,7 @@ final class Actor implements NodeView {
     }
 
     @Override
-    public long key() {
-        return config.self();
-    }
-
-    @Override
-    public String name() {
-        return "n" + key();
-    }
-
-    @Override
     public ReplicaConfig config() {
         return config;
-    }
-
-    @Override
-    public boolean running() {
-        return true;
-    }
-
-    @Override
-    public int incarnation() {
-        return 1;
-    }
-
-    @Override
-    public Status status() {
-        return status;
-    }
-
-    @Override
-    public Status before() {
-        return before;
-    }
-
-    @Override
-    public @Nullable Input given() {
-        return given;
-    }
-
-    @Override
-    public Journal journal() {
-        return journal;
     }
 }

@@ -17,14 +17,12 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.ReplicationLimits;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
-import io.muster.raft.Status;
 import io.muster.raft.TermRuns;
 import io.muster.raft.Write;
+import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.CommittedLog;
-import io.muster.testing.checker.Journal;
 import io.muster.testing.checker.Ledger;
-import io.muster.testing.checker.NodeView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,10 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /** A production replica with an in-memory disk, which the search rebuilds by replaying moves. */
-final class Specimen implements NodeView {
+final class Specimen extends AbstractNodeView {
     private static final int GROUP = 1;
     private static final int PATIENCE = 1_000;
     private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 100);
@@ -47,16 +44,12 @@ final class Specimen implements NodeView {
     private final Scope scope;
     private final Fault fault;
     private final Checkers checkers = Checkers.ofOneNode();
-    private final Journal journal = new Journal(new CommittedLog());
     private final List<Entry> issued = new ArrayList<>();
     private final List<Entry> durable = new ArrayList<>();
     private final Deque<Write> waiting = new ArrayDeque<>();
     private HardState durableState = HardState.INITIAL;
     private Replica replica;
     private Effects effects = new Effects();
-    private Status status;
-    private Status before;
-    private @Nullable Input given;
     private long now;
     private long handed;
     private long beatCommit;
@@ -72,6 +65,7 @@ final class Specimen implements NodeView {
     private final List<Message> sent = new ArrayList<>();
 
     Specimen(long key, Scope scope, Fault fault) {
+        super(new CommittedLog());
         this.scope = scope;
         this.fault = fault;
         this.config = new ReplicaConfig(
@@ -82,8 +76,7 @@ final class Specimen implements NodeView {
                 LIMITS,
                 key);
         replica = new Replica(config, Restored.empty());
-        status = replica.status();
-        before = status;
+        reset(replica.status());
         begin();
     }
 
@@ -93,48 +86,8 @@ final class Specimen implements NodeView {
     }
 
     @Override
-    public long key() {
-        return config.self();
-    }
-
-    @Override
-    public String name() {
-        return "n" + key();
-    }
-
-    @Override
     public ReplicaConfig config() {
         return config;
-    }
-
-    @Override
-    public boolean running() {
-        return true;
-    }
-
-    @Override
-    public int incarnation() {
-        return 1;
-    }
-
-    @Override
-    public Status status() {
-        return status;
-    }
-
-    @Override
-    public Status before() {
-        return before;
-    }
-
-    @Override
-    public @Nullable Input given() {
-        return given;
-    }
-
-    @Override
-    public Journal journal() {
-        return journal;
     }
 
     List<Entry> issued() {
@@ -307,13 +260,12 @@ final class Specimen implements NodeView {
         Ledger found = new Ledger();
         for (Entry entry : durable) {
             terms.add(entry.index(), entry.term());
-            found.add(entry.term(), Ledger.chain(found.hashAt(found.last()), entry));
+            found.add(entry);
         }
         journal.recovered(name(), found, durableState);
         replica = new Replica(config, new Restored(durableState, terms, List.of()));
         effects = new Effects();
-        status = replica.status();
-        before = status;
+        reset(replica.status());
         rounds.clear();
         handed = 0;
         beatCommit = 0;

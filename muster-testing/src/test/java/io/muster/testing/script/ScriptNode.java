@@ -10,11 +10,9 @@ import io.muster.raft.Replica;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
-import io.muster.raft.Status;
 import io.muster.raft.Write;
-import io.muster.testing.checker.Journal;
+import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Ledger;
-import io.muster.testing.checker.NodeView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A scripted node: a production replica, a disk that loses non-durable writes in a crash, and a state machine that
  * records command names.
  */
-final class ScriptNode implements NodeView {
+final class ScriptNode extends AbstractNodeView {
     private final ScriptWorld world;
     private final ReplicaConfig config;
-    private final Journal journal;
     private final Disk disk = new Disk();
     private final Snapshots snapshots;
     private final Deque<Entry> toApply = new ArrayDeque<>();
@@ -38,22 +35,13 @@ final class ScriptNode implements NodeView {
     private long ticks;
     private boolean candidacy;
     private @Nullable String halted;
-    private Status status;
-    private Status before;
-    private @Nullable Input given;
 
     ScriptNode(ScriptWorld world, ReplicaConfig config) {
+        super(world.committed());
         this.world = world;
         this.config = config;
         this.snapshots = new Snapshots(world, this);
-        this.journal = new Journal(world.committed());
-        status = new Replica(config, Restored.empty()).status();
-        before = status;
-    }
-
-    @Override
-    public long key() {
-        return config.self();
+        reset(new Replica(config, Restored.empty()).status());
     }
 
     @Override
@@ -74,26 +62,6 @@ final class ScriptNode implements NodeView {
     @Override
     public int incarnation() {
         return incarnation;
-    }
-
-    @Override
-    public Status status() {
-        return status;
-    }
-
-    @Override
-    public Status before() {
-        return before;
-    }
-
-    @Override
-    public @Nullable Input given() {
-        return given;
-    }
-
-    @Override
-    public Journal journal() {
-        return journal;
     }
 
     Disk disk() {
@@ -122,7 +90,7 @@ final class ScriptNode implements NodeView {
         Ledger found = new Ledger();
         found.startAt(log.base(), world.committed().log());
         for (Entry entry : log.entries()) {
-            found.add(entry.term(), Ledger.chain(found.hashAt(found.last()), entry));
+            found.add(entry);
         }
         HardState state = withoutState ? HardState.INITIAL : log.state();
         Replica started;
@@ -139,8 +107,7 @@ final class ScriptNode implements NodeView {
         effects = new Effects();
         halted = null;
         ticks = 0;
-        status = started.status();
-        before = status;
+        reset(started.status());
         given = null;
         world.checkers().started(this);
         world.line(name() + " starts with " + Speech.state(state) + " last=" + Speech.id(found.idAt(found.last())));

@@ -1,0 +1,96 @@
+package io.muster.testing.checker;
+
+import io.muster.raft.Input;
+import io.muster.raft.Membership;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A skeletal {@link NodeView} that holds the journal and the latest step of a replica. By default the node is named
+ * after its key, and is always running in its first incarnation.
+ */
+public abstract class AbstractNodeView implements NodeView {
+    /** The status of a replica that has not started. */
+    protected static final Status NOT_STARTED = new Status(
+            Role.FOLLOWER,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            -1,
+            Membership.NONE,
+            0,
+            Membership.NONE,
+            0,
+            0,
+            Status.Backlog.NONE,
+            List.of());
+
+    /** The writes that the replica has issued, and which of them are durable. */
+    protected final Journal journal;
+
+    /** The status after the latest step. */
+    protected Status status = NOT_STARTED;
+
+    /** The status before the latest step. */
+    protected Status before = NOT_STARTED;
+
+    /** The input of the current or latest step. */
+    protected @Nullable Input given;
+
+    /** Creates the view of a replica with an empty journal, in the group with the given committed log. */
+    protected AbstractNodeView(CommittedLog committed) {
+        journal = new Journal(committed);
+    }
+
+    /** Sets the status without a step, as at a start. */
+    protected final void reset(Status initial) {
+        status = initial;
+        before = initial;
+    }
+
+    @Override
+    public long key() {
+        return config().self();
+    }
+
+    @Override
+    public String name() {
+        return "n" + key();
+    }
+
+    @Override
+    public boolean running() {
+        return true;
+    }
+
+    @Override
+    public int incarnation() {
+        return 1;
+    }
+
+    @Override
+    public final Status status() {
+        return status;
+    }
+
+    @Override
+    public final Status before() {
+        return before;
+    }
+
+    @Override
+    public final @Nullable Input given() {
+        return given;
+    }
+
+    @Override
+    public final Journal journal() {
+        return journal;
+    }
+}
