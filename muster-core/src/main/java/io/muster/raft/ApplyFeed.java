@@ -9,13 +9,13 @@ import java.util.List;
  * it limits the bytes handed over but not yet applied.
  */
 final class ApplyFeed {
-    private record Handed(long lastIndex, long bytes) {}
+    private record Batch(long lastIndex, long bytes) {}
 
     private final LogTail log;
     private final long bytesMax;
-    private final Deque<Handed> outstanding = new ArrayDeque<>();
+    private final Deque<Batch> outstanding = new ArrayDeque<>();
     private long outstandingBytes;
-    private long handed;
+    private long delivered;
     private long applied;
     private boolean fetching;
 
@@ -23,13 +23,13 @@ final class ApplyFeed {
     ApplyFeed(LogTail log, long bytesMax, long from) {
         this.log = log;
         this.bytesMax = bytesMax;
-        this.handed = from;
+        this.delivered = from;
         this.applied = from;
     }
 
     /** Resumes after a restored snapshot and abandons any fetch in progress. */
     void restore(long index) {
-        handed = index;
+        delivered = index;
         fetching = false;
     }
 
@@ -43,14 +43,14 @@ final class ApplyFeed {
 
     /** Passes entries up to the given index to the state machine, within the byte limit. */
     void advance(long upTo, Effects effects) {
-        while (handed < upTo && !fetching && outstandingBytes < bytesMax) {
+        while (delivered < upTo && !fetching && outstandingBytes < bytesMax) {
             long freeBytes = bytesMax - outstandingBytes;
-            List<Entry> entries = log.slice(handed + 1, upTo, freeBytes);
+            List<Entry> entries = log.slice(delivered + 1, upTo, freeBytes);
             if (entries.isEmpty()) {
                 fetching = true;
-                effects.add(new Effect.Fetch(0, handed + 1, upTo, freeBytes));
+                effects.add(new Effect.Fetch(0, delivered + 1, upTo, freeBytes));
             } else {
-                hand(entries, effects);
+                deliver(entries, effects);
             }
         }
     }
@@ -58,25 +58,25 @@ final class ApplyFeed {
     /** Passes entries that were read back from storage to the state machine. */
     void fetched(List<Entry> entries, long upTo, Effects effects) {
         Entry first = entries.getFirst();
-        if (!fetching || first.index() <= handed) {
+        if (!fetching || first.index() <= delivered) {
             // This fetch was requested before a snapshot was restored.
             return;
         }
         fetching = false;
         Entry last = entries.getLast();
         Invariant.check(
-                first.index() == handed + 1 && last.index() <= upTo && log.termAt(last.index()) == last.term(),
+                first.index() == delivered + 1 && last.index() <= upTo && log.termAt(last.index()) == last.term(),
                 "S5",
                 () -> "fetched entries " + first.id() + " to " + last.id() + " for apply, expected the entries after "
-                        + handed + " up to " + upTo);
-        hand(entries, effects);
+                        + delivered + " up to " + upTo);
+        deliver(entries, effects);
         advance(upTo, effects);
     }
 
-    private void hand(List<Entry> entries, Effects effects) {
+    private void deliver(List<Entry> entries, Effects effects) {
         long bytes = Entry.bytes(entries);
-        handed = entries.getLast().index();
-        outstanding.addLast(new Handed(handed, bytes));
+        delivered = entries.getLast().index();
+        outstanding.addLast(new Batch(delivered, bytes));
         outstandingBytes += bytes;
         effects.add(new Effect.Apply(entries));
     }
@@ -84,10 +84,10 @@ final class ApplyFeed {
     /** Records that the state machine has applied all entries up to the index. */
     void applied(long index) {
         Invariant.check(
-                index >= applied && index <= handed,
+                index >= applied && index <= delivered,
                 "S12",
                 () -> "applied index " + index + " reported after " + applied + ", but entries were delivered up to "
-                        + handed);
+                        + delivered);
         applied = index;
         while (!outstanding.isEmpty() && outstanding.peekFirst().lastIndex <= index) {
             outstandingBytes -= outstanding.removeFirst().bytes;

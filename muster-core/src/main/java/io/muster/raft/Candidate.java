@@ -10,20 +10,20 @@ import java.util.List;
 final class Candidate implements RoleState {
     private final ReplicaState state;
     private final boolean pre;
-    private final boolean asked;
+    private final boolean forTransfer;
     private final long round;
     private final Tally tally;
     private long deadline;
     // The candidate's own vote counts once the write with this sequence number is durable.
     private final long voteSequence;
 
-    private Candidate(ReplicaState state, boolean pre, boolean asked) {
+    private Candidate(ReplicaState state, boolean pre, boolean forTransfer) {
         this.state = state;
         this.pre = pre;
-        this.asked = asked;
+        this.forTransfer = forTransfer;
         this.round = state.random.next() >>> 1;
         this.tally = new Tally(state.electorate());
-        this.deadline = state.now() + state.drawRoundTicks();
+        this.deadline = state.now() + state.nextRoundTicks();
         this.voteSequence = state.termSequence();
         state.quiescentUntil = ReplicaState.NEVER;
     }
@@ -37,21 +37,21 @@ final class Candidate implements RoleState {
             return campaign(state, false);
         }
         state.announce(Role.CANDIDATE);
-        candidate.ask();
+        candidate.requestVotes();
         return candidate;
     }
 
-    /** Starts an election in a new term. {@code asked} is true if the leader requested it for a transfer. */
-    static RoleState campaign(ReplicaState state, boolean asked) {
+    /** Starts an election in a new term. {@code forTransfer} is true if the leader requested it for a transfer. */
+    static RoleState campaign(ReplicaState state, boolean forTransfer) {
         state.enterTerm(state.term() + 1);
         state.vote(state.config.self());
-        Candidate candidate = new Candidate(state, false, asked);
+        Candidate candidate = new Candidate(state, false, forTransfer);
         state.announce(Role.CANDIDATE);
-        candidate.ask();
+        candidate.requestVotes();
         return candidate.onPersisted();
     }
 
-    private void ask() {
+    private void requestVotes() {
         for (long voter : state.electorate().keys()) {
             if (voter != state.config.self()) {
                 // A request reveals this node's term, so the term must be durable first (S11).
@@ -64,7 +64,7 @@ final class Candidate implements RoleState {
                                 pre,
                                 round,
                                 state.log.last(),
-                                asked),
+                                forTransfer),
                         state.termSequence());
             }
         }
@@ -176,7 +176,7 @@ final class Candidate implements RoleState {
         // The peer may have missed the request and may campaign too. Retry soon, in the group's voter order.
         if (pre) {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
-            long turn = state.now() + state.drawTurnTicks();
+            long turn = state.now() + state.campaignDelayTicks();
             // On a node with many groups, elections are staggered. Keeping an earlier deadline would undo that.
             deadline = state.spreadTicks > 0 ? turn : Math.min(deadline, turn);
         }
@@ -204,7 +204,7 @@ final class Candidate implements RoleState {
     }
 
     @Override
-    public void onDisturbed(long by) {
+    public void onVoteWhileQuiescent(long by) {
         // A candidate is never quiescent.
     }
 

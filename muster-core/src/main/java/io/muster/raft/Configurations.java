@@ -12,15 +12,15 @@ import java.util.List;
  */
 final class Configurations {
     /** A configuration and the id of its log entry. The entry of the oldest configuration may already be compacted. */
-    private record Placed(EntryId entry, Membership membership) {
+    private record Configuration(EntryId entry, Membership membership) {
         long index() {
             return entry.index();
         }
     }
 
-    private final Deque<Placed> placed = new ArrayDeque<>();
+    private final Deque<Configuration> history = new ArrayDeque<>();
     // Caches the last element, which every step reads several times.
-    private Placed latest;
+    private Configuration latest;
 
     /**
      * Initializes the configurations from the recovered log.
@@ -30,8 +30,8 @@ final class Configurations {
      * @param entries the configuration entries of the log
      */
     Configurations(Membership base, EntryId covered, List<Entry> entries) {
-        latest = new Placed(covered, base);
-        placed.addLast(latest);
+        latest = new Configuration(covered, base);
+        history.addLast(latest);
         entries.forEach(this::appended);
     }
 
@@ -57,8 +57,8 @@ final class Configurations {
 
     /** Returns the membership at an index, or the oldest known membership if the index precedes it. */
     Membership at(long index) {
-        Membership found = placed.getFirst().membership;
-        for (Placed each : placed) {
+        Membership found = history.getFirst().membership;
+        for (Configuration each : history) {
             if (each.index() <= index) {
                 found = each.membership;
             }
@@ -69,36 +69,36 @@ final class Configurations {
     /** Records an appended entry if it is a configuration. */
     void appended(Entry entry) {
         if (entry.kind() == EntryKind.CONFIG && entry.index() > latestIndex()) {
-            latest = new Placed(entry.id(), Membership.decode(entry.payload()));
-            placed.addLast(latest);
+            latest = new Configuration(entry.id(), Membership.decode(entry.payload()));
+            history.addLast(latest);
         }
     }
 
     /** Drops the configurations at or after a truncated index. */
     void truncated(long from) {
         while (latestIndex() >= from) {
-            placed.removeLast();
-            latest = placed.getLast();
+            history.removeLast();
+            latest = history.getLast();
         }
     }
 
     /** Drops the configurations that were superseded at or before the index. */
     void forgetBefore(long index) {
-        while (placed.size() > 1 && second().index() <= index) {
-            placed.removeFirst();
+        while (history.size() > 1 && second().index() <= index) {
+            history.removeFirst();
         }
     }
 
-    private Placed second() {
-        Iterator<Placed> oldest = placed.iterator();
+    private Configuration second() {
+        Iterator<Configuration> oldest = history.iterator();
         oldest.next();
         return oldest.next();
     }
 
     /** Replaces all configurations with that of a snapshot that has replaced the log. */
     void replaced(Membership membership, EntryId last) {
-        placed.clear();
-        latest = new Placed(last, membership);
-        placed.addLast(latest);
+        history.clear();
+        latest = new Configuration(last, membership);
+        history.addLast(latest);
     }
 }

@@ -33,7 +33,7 @@ public record ElectionTiming(
     /** Heartbeat intervals without a message after which a node counts as silent, even if it is connected. */
     private static final int SILENT_HEARTBEATS = 3;
     /** Maximum length of a quiescent period in heartbeat intervals. Limits the effect of a lost notification. */
-    private static final int REST_HEARTBEATS = 200;
+    private static final int QUIESCENT_HEARTBEATS = 200;
 
     /** Returns the number of ticks without a message after which the driver reports a node as silent. */
     public int silentTicks() {
@@ -41,8 +41,8 @@ public record ElectionTiming(
     }
 
     /** Returns the maximum number of ticks for which a leader stays quiescent. */
-    int restTicks() {
-        return REST_HEARTBEATS * heartbeatTicks;
+    int quiescentTicks() {
+        return QUIESCENT_HEARTBEATS * heartbeatTicks;
     }
 
     /** Creates a timing without leases and with normal election priority. */

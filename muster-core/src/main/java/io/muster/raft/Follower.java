@@ -11,7 +11,7 @@ final class Follower implements RoleState {
 
     /** Creates a follower that waits a full election timeout for a leader. */
     Follower(ReplicaState state) {
-        this(state, state.drawElectionTicks());
+        this(state, state.randomElectionTicks());
     }
 
     private Follower(ReplicaState state, int wait) {
@@ -23,7 +23,7 @@ final class Follower implements RoleState {
     /** Returns the initial role. Its timeout is short, so that a restarted cluster elects a leader quickly. */
     static Follower afterStart(ReplicaState state) {
         state.eagerRounds = 3;
-        int wait = state.config.timing().heartbeatTicks() / 2 + state.drawTurnTicks();
+        int wait = state.config.timing().heartbeatTicks() / 2 + state.campaignDelayTicks();
         if (state.term() > 0) {
             // Just before it stopped, this voter may have promised a leader with a lease to withhold its vote.
             state.withholdVotes();
@@ -55,7 +55,7 @@ final class Follower implements RoleState {
 
     /** Restarts the election timer after a vote was granted, to give the candidate time to win. */
     void granted() {
-        deadline = state.now() + state.drawElectionTicks();
+        deadline = state.now() + state.randomElectionTicks();
     }
 
     private void hear(long leader, long commit) {
@@ -67,7 +67,7 @@ final class Follower implements RoleState {
         state.eagerRounds = 0;
         state.needed = false;
         state.quiescentUntil = ReplicaState.NEVER;
-        deadline = state.now() + state.drawElectionTicks();
+        deadline = state.now() + state.randomElectionTicks();
         if (changed) {
             state.announce(role());
         }
@@ -194,10 +194,10 @@ final class Follower implements RoleState {
         if (message.round() == Message.Heartbeat.NO_ROUND) {
             return this;
         }
-        boolean rests = message.resting() && mayQuiesce(message);
-        if (rests) {
+        boolean isQuiescent = message.resting() && mayQuiesce(message);
+        if (isQuiescent) {
             // Longer than the leader's quiescent period, so that the leader renews it in time.
-            state.quiescentUntil = state.now() + 2L * state.config.timing().restTicks();
+            state.quiescentUntil = state.now() + 2L * state.config.timing().quiescentTicks();
             deadline = state.quiescentUntil;
         }
         state.effects.sendWhenDurable(
@@ -209,7 +209,7 @@ final class Follower implements RoleState {
                         message.round(),
                         message.sent(),
                         verified,
-                        rests),
+                        isQuiescent),
                 state.termSequence());
         return this;
     }
@@ -230,7 +230,7 @@ final class Follower implements RoleState {
     private void wake(long heard) {
         state.quiescentUntil = ReplicaState.NEVER;
         state.leaderContact = heard;
-        deadline = heard + state.drawElectionTicks();
+        deadline = heard + state.randomElectionTicks();
         state.effects.sendWhenDurable(
                 new Message.HeartbeatReply(
                         state.config.group(), state.config.self(), state.leader, state.term(), 0, 0, 0),
@@ -239,15 +239,15 @@ final class Follower implements RoleState {
 
     @Override
     public void onSilent(long peer, boolean silent) {
-        if (state.rests() && peer == state.leader) {
+        if (state.isQuiescent() && peer == state.leader) {
             long silentSince = state.now() - state.config.timing().silentTicks();
             wake(silent ? Math.max(silentSince, state.leaderContact) : state.now());
         }
     }
 
     @Override
-    public RoleState onStoodStill(long since) {
-        if (state.rests()) {
+    public RoleState onPaused(long since) {
+        if (state.isQuiescent()) {
             // While paused, the node may have missed the end of quiescence.
             wake(since);
         }
@@ -255,7 +255,7 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public void onDisturbed(long by) {
+    public void onVoteWhileQuiescent(long by) {
         // A vote request from the leader shows that it has stepped down, so it does not count as leader contact.
         wake(by == state.leader ? state.leaderContact : state.now());
     }
@@ -311,7 +311,7 @@ final class Follower implements RoleState {
             state.leaderContact = ReplicaState.NEVER;
             state.quiescentUntil = ReplicaState.NEVER;
             state.eagerRounds = 8;
-            deadline = state.soonestVote() + state.drawTurnTicks();
+            deadline = state.soonestVote() + state.campaignDelayTicks();
             state.announce(role());
         }
         return this;
@@ -319,13 +319,13 @@ final class Follower implements RoleState {
 
     @Override
     public RoleState onReachable(long peer) {
-        if (state.rests() && peer == state.leader) {
+        if (state.isQuiescent() && peer == state.leader) {
             // The leader may have restarted as a follower.
             wake(state.now());
         }
         if (state.leader == 0) {
             state.eagerRounds = Math.max(state.eagerRounds, 2);
-            long turn = state.soonestVote() + state.drawTurnTicks();
+            long turn = state.soonestVote() + state.campaignDelayTicks();
             deadline = state.spreadTicks > 0 ? turn : Math.min(deadline, turn);
         }
         return this;
@@ -347,7 +347,7 @@ final class Follower implements RoleState {
 
     @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
-        if (state.rests() && message.from() == state.leader) {
+        if (state.isQuiescent() && message.from() == state.leader) {
             // A heartbeat reply from the leader signals that it has stepped down.
             wake(state.now());
         }

@@ -30,7 +30,7 @@ final class Leader implements RoleState {
     // Tick at which the leader steps down without further quorum contact. Recomputed when the voters change.
     private long stepDownAt;
     // The commit index sent in the most recent heartbeat broadcast.
-    private long toldCommit;
+    private long announcedCommit;
 
     private Leader(ReplicaState state) {
         this.state = state;
@@ -61,8 +61,8 @@ final class Leader implements RoleState {
     }
 
     /** Returns the index up to which the log may be compacted, at most {@code base}. */
-    long keeps(long base) {
-        return replication.keeps(base);
+    long compactionLimit(long base) {
+        return replication.compactionLimit(base);
     }
 
     List<Progress> peers() {
@@ -86,7 +86,7 @@ final class Leader implements RoleState {
     @Nullable
     Lease lease() {
         // A sole voter always has a lease, because no other node can be elected.
-        long end = state.decidesAlone() ? state.now() + state.config.timing().leaseTicks() : lease.end();
+        long end = state.isSoleVoter() ? state.now() + state.config.timing().leaseTicks() : lease.end();
         return state.now() < end && state.committedInTerm() ? new Lease(end, state.commit()) : null;
     }
 
@@ -127,18 +127,18 @@ final class Leader implements RoleState {
         reconfiguration.tick();
         if (state.now() >= beatAt) {
             beat();
-        } else if (state.commit() > toldCommit) {
-            tellCommit();
+        } else if (state.commit() > announcedCommit) {
+            announceCommit();
         }
         return this;
     }
 
     @Override
     public long due() {
-        if (state.rests()) {
+        if (state.isQuiescent()) {
             return quiescence.due();
         }
-        boolean urgent = state.commit() > toldCommit || transfer.underway();
+        boolean urgent = state.commit() > announcedCommit || transfer.underway();
         return urgent ? state.now() : Math.min(beatAt, stepDownAt);
     }
 
@@ -153,7 +153,7 @@ final class Leader implements RoleState {
     }
 
     private void beat() {
-        if (toldCommit >= state.configurations.latestIndex()) {
+        if (announcedCommit >= state.configurations.latestIndex()) {
             replication.forget();
         }
         round++;
@@ -164,12 +164,12 @@ final class Leader implements RoleState {
     }
 
     /** Announces the commit index without waiting for the next heartbeat round. Followers do not reply. */
-    private void tellCommit() {
+    private void announceCommit() {
         beat(Message.Heartbeat.NO_ROUND, false, false);
     }
 
     private void beat(long number, boolean binding, boolean resting) {
-        toldCommit = state.commit();
+        announcedCommit = state.commit();
         state.leaderCommit = state.commit();
         for (Progress to : replication.peers()) {
             state.effects.send(new Message.Heartbeat(
@@ -245,12 +245,12 @@ final class Leader implements RoleState {
             maybeCommit();
         }
         transfer.advance();
-        if (!reconfiguration.leaderIsGone()) {
+        if (!reconfiguration.leaderIsRemoved()) {
             return this;
         }
         // Before stepping down, announce that the removal is committed (Raft thesis, section 4.2.2).
         beat();
-        transfer.abdicate();
+        transfer.transferOnStepDown();
         return stepDown();
     }
 
@@ -329,7 +329,7 @@ final class Leader implements RoleState {
         if (from != null && message.round() > 0) {
             from.contact = state.now();
             from.ackedRound = Math.max(from.ackedRound, Math.min(message.round(), round));
-            replication.beaten(from, message);
+            replication.heartbeatReplied(from, message);
             long confirmed = replication.confirmedRound();
             lease.confirmed(confirmed);
             reads.confirm(confirmed);
@@ -384,13 +384,13 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public RoleState onStoodStill(long since) {
+    public RoleState onPaused(long since) {
         quiescence.end(since);
         return onTick();
     }
 
     @Override
-    public void onDisturbed(long by) {
+    public void onVoteWhileQuiescent(long by) {
         quiescence.wake();
     }
 

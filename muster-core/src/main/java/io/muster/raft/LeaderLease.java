@@ -17,9 +17,9 @@ final class LeaderLease {
     private record Round(long number, long tick) {}
 
     private final int leaseTicks;
-    private final int patienceTicks;
+    private final int demandTicks;
     /** The heartbeat rounds that would extend the lease, but that no majority has answered yet. */
-    private final Deque<Round> underway = new ArrayDeque<>();
+    private final Deque<Round> unconfirmed = new ArrayDeque<>();
 
     private long wantedUntil = ReplicaState.NEVER;
     private long end = ReplicaState.NEVER;
@@ -27,34 +27,34 @@ final class LeaderLease {
 
     LeaderLease(ElectionTiming timing) {
         leaseTicks = timing.leaseTicks();
-        patienceTicks = timing.electionTicks();
+        demandTicks = timing.electionTicks();
     }
 
     /** Records a lease read. For one election timeout, heartbeats then ask voters to withhold their votes. */
     void want(long now) {
-        wantedUntil = now + patienceTicks;
+        wantedUntil = now + demandTicks;
     }
 
     /** Records the start of a heartbeat round and returns whether it asks voters to withhold their votes. */
     boolean begins(long round, long now) {
         if (givenUp || leaseTicks == 0 || now >= wantedUntil) {
             // A reply to a later round does not prove that the voter received the binding ones.
-            underway.clear();
+            unconfirmed.clear();
             return false;
         }
-        while (!underway.isEmpty() && underway.peekFirst().tick + leaseTicks <= now) {
-            underway.removeFirst();
+        while (!unconfirmed.isEmpty() && unconfirmed.peekFirst().tick + leaseTicks <= now) {
+            unconfirmed.removeFirst();
         }
-        if (underway.isEmpty() || underway.peekLast().tick != now) {
-            underway.addLast(new Round(round, now));
+        if (unconfirmed.isEmpty() || unconfirmed.peekLast().tick != now) {
+            unconfirmed.addLast(new Round(round, now));
         }
         return true;
     }
 
     /** Extends the lease after a majority has answered the given heartbeat round or a later one. */
     void confirmed(long round) {
-        while (!underway.isEmpty() && underway.peekFirst().number <= round) {
-            end = underway.removeFirst().tick + leaseTicks;
+        while (!unconfirmed.isEmpty() && unconfirmed.peekFirst().number <= round) {
+            end = unconfirmed.removeFirst().tick + leaseTicks;
         }
     }
 
@@ -65,7 +65,7 @@ final class LeaderLease {
 
     /** Discards the lease when the voters change, because the new voters have promised nothing. */
     void restart() {
-        underway.clear();
+        unconfirmed.clear();
         end = ReplicaState.NEVER;
     }
 

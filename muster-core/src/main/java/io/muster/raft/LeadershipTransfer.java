@@ -74,7 +74,7 @@ final class LeadershipTransfer {
     }
 
     /** Tells a caught-up voter, if there is one, to campaign because this leader is about to step down. */
-    void abdicate() {
+    void transferOnStepDown() {
         Progress successor = best();
         if (successor != null && successor.match() == state.log.lastIndex()) {
             tell(successor.peer);

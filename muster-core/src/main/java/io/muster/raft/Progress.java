@@ -8,7 +8,7 @@ import java.util.Deque;
  * sends one message at a time to find where the logs agree; afterwards it pipelines messages within a window.
  */
 final class Progress {
-    private static final int KEPT_MAX = 16;
+    private static final int DEFERRALS_MAX = 16;
 
     private record Inflight(long lastIndex, long bytes) {}
 
@@ -30,9 +30,9 @@ final class Progress {
     // Last index of the first snapshot offered, or 0 once the follower has caught up.
     private long offered;
     // Number of snapshots for which compaction was deferred since the follower's lag last shrank.
-    private int kept;
+    private int deferrals;
     // The follower's smallest lag so far, in entries.
-    private long least = Long.MAX_VALUE;
+    private long smallestLag = Long.MAX_VALUE;
     /** Whether old entries are being read from storage for this follower. */
     boolean fetching;
     /** The tick at which the follower's last message of this term arrived. */
@@ -96,18 +96,18 @@ final class Progress {
     /**
      * Returns the index up to which this follower allows compaction, at most {@code base}. Under load, a follower that
      * fetches a snapshot would otherwise always find the following entries compacted. To bound the log, entries are no
-     * longer kept once its lag has not shrunk for {@link #KEPT_MAX} snapshots.
+     * longer kept once its lag has not shrunk for {@link #DEFERRALS_MAX} snapshots.
      */
-    long keeps(long base) {
+    long compactionLimit(long base) {
         long from = Math.max(match, offered);
         if (offered == 0 || from >= base) {
             forgetOffer();
             return base;
         }
-        long lacks = base - from;
-        kept = lacks < least ? 1 : kept + 1;
-        least = Math.min(least, lacks);
-        if (kept > KEPT_MAX) {
+        long lag = base - from;
+        deferrals = lag < smallestLag ? 1 : deferrals + 1;
+        smallestLag = Math.min(smallestLag, lag);
+        if (deferrals > DEFERRALS_MAX) {
             forgetOffer();
             return base;
         }
@@ -116,19 +116,19 @@ final class Progress {
 
     private void forgetOffer() {
         offered = 0;
-        stay();
+        resetDeferrals();
     }
 
-    private void stay() {
-        kept = 0;
-        least = Long.MAX_VALUE;
+    private void resetDeferrals() {
+        deferrals = 0;
+        smallestLag = Long.MAX_VALUE;
     }
 
     /** Records an acknowledgement up to an index. {@code requests} is the id of the newest request sent. */
     void matched(long index, long requests) {
         if (match < offered && index >= offered) {
             // The snapshot is installed. Ignore the lag that built up during the transfer.
-            stay();
+            resetDeferrals();
         }
         match = Math.max(match, index);
         confirmedAt = requests;

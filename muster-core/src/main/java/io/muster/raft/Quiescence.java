@@ -15,8 +15,8 @@ final class Quiescence {
     private final Replication replication;
     private long busyAt;
     // First of the consecutive rounds that proposed to quiesce, or 0 if the last round did not.
-    private long asked;
-    private boolean resting;
+    private long firstProposalRound;
+    private boolean quiescent;
     // Whether the last round proposed to quiesce. A follower may have done so even if its reply was lost.
     private boolean proposed;
 
@@ -28,7 +28,7 @@ final class Quiescence {
 
     /** Returns whether this tick can be skipped. Pending writes must still be checked for a timeout. */
     boolean lasts() {
-        return resting && state.rests() && state.durability.unreported() == 0;
+        return quiescent && state.isQuiescent() && state.durability.unreported() == 0;
     }
 
     /** Returns the first tick at which quiescence may end without an input. */
@@ -43,38 +43,38 @@ final class Quiescence {
 
     /** Ends quiescence, counting quiescent followers as last heard at the given tick. */
     void end(long heard) {
-        if (resting) {
-            resting = false;
+        if (quiescent) {
+            quiescent = false;
             state.quiescentUntil = ReplicaState.NEVER;
             for (Progress each : replication.peers()) {
-                if (rests(each)) {
+                if (isQuiescent(each)) {
                     each.contact = Math.max(each.contact, heard);
                 }
             }
-            asked = 0;
+            firstProposalRound = 0;
         }
     }
 
     /** Ends quiescence and restarts the idle timer. */
     void wake() {
         end();
-        asked = 0;
+        firstProposalRound = 0;
         busyAt = state.now();
     }
 
     /** Records the start of a heartbeat round and returns whether it proposes to quiesce. */
     boolean begins(long round, boolean idle) {
-        boolean asks = idle && state.now() - busyAt >= state.idleTicks() && allCaughtUp();
-        asked = !asks ? 0 : asked == 0 ? round : asked;
-        proposed = asks;
+        boolean proposes = idle && state.now() - busyAt >= state.idleTicks() && allCaughtUp();
+        firstProposalRound = !proposes ? 0 : firstProposalRound == 0 ? round : firstProposalRound;
+        proposed = proposes;
         quiesceIfAgreed();
-        return asks;
+        return proposes;
     }
 
     private void quiesceIfAgreed() {
-        if (!resting && asked > 0 && agreed()) {
-            resting = true;
-            state.quiescentUntil = state.now() + state.config.timing().restTicks();
+        if (!quiescent && firstProposalRound > 0 && agreed()) {
+            quiescent = true;
+            state.quiescentUntil = state.now() + state.config.timing().quiescentTicks();
         }
     }
 
@@ -87,7 +87,7 @@ final class Quiescence {
 
     /** Records that a peer's node has been out of contact since the given tick. */
     void lost(Progress peer, long heard) {
-        if (resting && rests(peer)) {
+        if (quiescent && isQuiescent(peer)) {
             peer.contact = Math.max(heard, peer.contact);
         }
         peer.quiescedRound = 0;
@@ -96,7 +96,7 @@ final class Quiescence {
 
     /** Wakes the group if the conditions for quiescence no longer hold. */
     void check() {
-        if (resting && !agreed()) {
+        if (quiescent && !agreed()) {
             wake();
         }
     }
@@ -116,19 +116,19 @@ final class Quiescence {
         }
     }
 
-    private boolean rests(Progress peer) {
-        return asked > 0 && peer.quiescedRound >= asked;
+    private boolean isQuiescent(Progress peer) {
+        return firstProposalRound > 0 && peer.quiescedRound >= firstProposalRound;
     }
 
     private boolean agreed() {
         return allCaughtUp()
-                && replication.peers().stream().allMatch(each -> state.absent(each.peer) || rests(each))
-                && state.electorate().decidedBy(voter -> voter == state.config.self() || rests(voter));
+                && replication.peers().stream().allMatch(each -> state.absent(each.peer) || isQuiescent(each))
+                && state.electorate().decidedBy(voter -> voter == state.config.self() || isQuiescent(voter));
     }
 
-    private boolean rests(long voter) {
+    private boolean isQuiescent(long voter) {
         Progress peer = replication.peer(voter);
-        return peer != null && rests(peer) && !state.absent(voter);
+        return peer != null && isQuiescent(peer) && !state.absent(voter);
     }
 
     /** Returns whether all entries are committed and durable, locally and on every reachable peer. */

@@ -72,7 +72,7 @@ final class ReadRounds {
     }
 
     private void start(List<Waiting> requests, LongSupplier newRound) {
-        boolean soleVoter = state.decidesAlone();
+        boolean soleVoter = state.isSoleVoter();
         // The confirming round must start after the reads arrived, and its number is never reused (RD2).
         long round = soleVoter ? 0 : newRound.getAsLong();
         for (Waiting each : requests) {

@@ -14,23 +14,23 @@ final class Reconfiguration {
     private final ReplicaState state;
     private final Replication replication;
     // Samples of the commit index: one that is at least an election timeout old, and the latest.
-    private long settled;
-    private long lately;
+    private long olderCommit;
+    private long recentCommit;
     private long sampleAt;
 
     Reconfiguration(ReplicaState state, Replication replication) {
         this.state = state;
         this.replication = replication;
-        this.settled = state.log.lastIndex();
-        this.lately = settled;
+        this.olderCommit = state.log.lastIndex();
+        this.recentCommit = olderCommit;
         this.sampleAt = state.now();
     }
 
     void tick() {
         if (state.now() >= sampleAt) {
             sampleAt = state.now() + state.config.timing().electionTicks();
-            settled = lately;
-            lately = state.commit();
+            olderCommit = recentCommit;
+            recentCommit = state.commit();
         }
     }
 
@@ -40,7 +40,7 @@ final class Reconfiguration {
      * configuration, because acknowledgements from before a demotion may refer to a lost disk.
      */
     private long needed() {
-        return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(settled, state.leaderCommit)));
+        return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(olderCommit, state.leaderCommit)));
     }
 
     /** Returns why a change cannot begin now; null if it can. */
@@ -91,7 +91,7 @@ final class Reconfiguration {
     }
 
     /** Returns whether a committed configuration has removed this leader from the voters. */
-    boolean leaderIsGone() {
+    boolean leaderIsRemoved() {
         return state.configurations.latestIndex() <= state.commit() && !state.votes();
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replica {
     private final ReplicaState state;
-    private RoleState part;
+    private RoleState roleState;
     private boolean started;
     private @Nullable String halted;
 
@@ -27,7 +27,7 @@ public final class Replica {
      */
     public Replica(ReplicaConfig config, Restored restored, int spreadTicks) {
         this.state = new ReplicaState(config, restored, spreadTicks);
-        this.part = new Follower(state);
+        this.roleState = new Follower(state);
     }
 
     /**
@@ -54,44 +54,45 @@ public final class Replica {
         switch (input) {
             case Input.Tick tick -> tick(tick.now());
             case Input.Received received -> receive(received.message());
-            case Input.Proposed proposed -> part = part.onProposed(proposed.proposals());
-            case Input.ReadAsked asked -> part = part.onReadAsked(asked.read(), asked.lease());
-            case Input.MembershipAsked asked -> part = part.onMembershipAsked(asked.request(), asked.changes());
-            case Input.TransferAsked asked -> part = part.onTransferAsked(asked.request(), asked.target());
+            case Input.Proposed proposed -> roleState = roleState.onProposed(proposed.proposals());
+            case Input.ReadAsked asked -> roleState = roleState.onReadAsked(asked.read(), asked.lease());
+            case Input.MembershipAsked asked ->
+                roleState = roleState.onMembershipAsked(asked.request(), asked.changes());
+            case Input.TransferAsked asked -> roleState = roleState.onTransferAsked(asked.request(), asked.target());
             case Input.Persisted persisted -> {
                 state.persisted(persisted.sequence());
-                part = part.onPersisted();
+                roleState = roleState.onPersisted();
             }
             case Input.Fetched fetched -> {
                 if (fetched.reader() == 0) {
                     state.fetchedToApply(fetched.entries());
                 } else {
-                    part = part.onFetched(fetched.reader(), fetched.entries());
+                    roleState = roleState.onFetched(fetched.reader(), fetched.entries());
                 }
             }
             case Input.Applied applied -> state.applied(applied.index());
             case Input.SnapshotTaken taken -> {
                 long base = taken.mark().last().index() - taken.retain();
-                state.compact(taken.mark(), part instanceof Leader leader ? leader.keeps(base) : base);
+                state.compact(taken.mark(), roleState instanceof Leader leader ? leader.compactionLimit(base) : base);
             }
             case Input.SnapshotFetched fetched -> fetched(fetched.mark());
             case Input.PeerUnreachable peer -> {
                 state.unreachable.add(peer.peer());
-                part = part.onUnreachable(peer.peer());
+                roleState = roleState.onUnreachable(peer.peer());
             }
             case Input.PeerReachable peer -> {
                 state.unreachable.remove(peer.peer());
-                part = part.onReachable(peer.peer());
+                roleState = roleState.onReachable(peer.peer());
             }
             case Input.PeerSilent peer -> {
                 if (peer.silent()) {
-                    state.speaking.remove(peer.peer());
+                    state.heardPeers.remove(peer.peer());
                 } else {
-                    state.speaking.add(peer.peer());
+                    state.heardPeers.add(peer.peer());
                 }
-                part.onSilent(peer.peer(), peer.silent());
+                roleState.onSilent(peer.peer(), peer.silent());
             }
-            case Input.StoodStill still -> part = part.onStoodStill(still.since());
+            case Input.StoodStill still -> roleState = roleState.onPaused(still.since());
             case Input.Disowned disowned -> disown(disowned.now());
         }
     }
@@ -102,23 +103,23 @@ public final class Replica {
             follow(mark.last().term());
         }
         // A leader needs no snapshot: it has all committed entries and commits only by counting replicas.
-        if (part.role() == Role.LEADER || mark.last().index() <= state.commit()) {
+        if (roleState.role() == Role.LEADER || mark.last().index() <= state.commit()) {
             state.hold(mark);
             return;
         }
         state.install(mark);
-        if (part.role() == Role.CANDIDATE) {
+        if (roleState.role() == Role.CANDIDATE) {
             // The campaign was based on a configuration that the snapshot has replaced.
-            giveUp();
+            abandonCampaign();
         }
     }
 
     private void disown(boolean now) {
         state.disowned = now;
-        if (now && part instanceof Leader leader && state.decidesAlone()) {
-            part = leader.stepDown();
-        } else if (now && part instanceof Candidate) {
-            giveUp();
+        if (now && roleState instanceof Leader leader && state.isSoleVoter()) {
+            roleState = leader.stepDown();
+        } else if (now && roleState instanceof Candidate) {
+            abandonCampaign();
         }
     }
 
@@ -139,10 +140,10 @@ public final class Replica {
     private void tick(long now) {
         state.tick(now);
         if (started) {
-            part = part.onTick();
+            roleState = roleState.onTick();
         } else {
             started = true;
-            part = Follower.afterStart(state);
+            roleState = Follower.afterStart(state);
             state.begin();
         }
     }
@@ -152,7 +153,7 @@ public final class Replica {
      * it passes the current tick before any other input. This keeps thousands of idle groups cheap.
      */
     public long due() {
-        return started ? Math.min(state.due(), part.due()) : 0;
+        return started ? Math.min(state.due(), roleState.due()) : 0;
     }
 
     /**
@@ -187,20 +188,20 @@ public final class Replica {
     }
 
     private void dispatch(Message message) {
-        part = switch (message) {
-            case Message.Append append -> part.onAppend(append);
-            case Message.AppendReply reply -> part.onAppendReply(reply);
-            case Message.Heartbeat beat -> part.onHeartbeat(beat);
-            case Message.HeartbeatReply reply -> part.onHeartbeatReply(reply);
-            case Message.VoteReply reply -> part.onVoteReply(reply);
-            case Message.SnapshotOffer offer -> part.onSnapshotOffer(offer);
-            case Message.TimeoutNow now -> part.onTimeoutNow(now);
-            case Message.ReadIndex read -> part.onReadIndex(read);
+        roleState = switch (message) {
+            case Message.Append append -> roleState.onAppend(append);
+            case Message.AppendReply reply -> roleState.onAppendReply(reply);
+            case Message.Heartbeat beat -> roleState.onHeartbeat(beat);
+            case Message.HeartbeatReply reply -> roleState.onHeartbeatReply(reply);
+            case Message.VoteReply reply -> roleState.onVoteReply(reply);
+            case Message.SnapshotOffer offer -> roleState.onSnapshotOffer(offer);
+            case Message.TimeoutNow now -> roleState.onTimeoutNow(now);
+            case Message.ReadIndex read -> roleState.onReadIndex(read);
             case Message.ReadIndexReply reply -> {
                 answerRead(reply);
-                yield part;
+                yield roleState;
             }
-            case Message.Vote vote -> part;
+            case Message.Vote vote -> roleState;
         };
     }
 
@@ -215,11 +216,11 @@ public final class Replica {
 
     /** Becomes a follower in a later term, with no vote cast. */
     private void follow(long term) {
-        part.leave();
+        roleState.leave();
         state.enterTerm(term);
         state.leaderContact = ReplicaState.NEVER;
-        part = new Follower(state);
-        state.announce(part.role());
+        roleState = new Follower(state);
+        state.announce(roleState.role());
     }
 
     /**
@@ -265,10 +266,10 @@ public final class Replica {
      */
     private void answer(Message.Vote vote) {
         boolean upToDate = vote.last().atLeastAsUpToDateAs(state.log.last());
-        boolean led = !vote.asked() && (part.role() == Role.LEADER || state.leaderIsFresh());
+        boolean led = !vote.asked() && (roleState.role() == Role.LEADER || state.leaderIsFresh());
         state.needed |= state.config.witness() && !upToDate && !led;
-        if (state.rests()) {
-            part.onDisturbed(vote.from());
+        if (state.isQuiescent()) {
+            roleState.onVoteWhileQuiescent(vote.from());
         }
         if (vote.pre()) {
             // The election would be for vote.term + 1, which must be above this node's term (E2).
@@ -291,7 +292,7 @@ public final class Replica {
         }
         boolean free = state.votedFor() == 0 || state.votedFor() == vote.from();
         // A granted vote is repeated even if the log has grown since (E6).
-        boolean granted = free && (upToDate || state.votedFor() == vote.from()) && part.role() != Role.LEADER;
+        boolean granted = free && (upToDate || state.votedFor() == vote.from()) && roleState.role() != Role.LEADER;
         if (granted) {
             grant(vote.from());
         }
@@ -300,17 +301,17 @@ public final class Replica {
 
     private void grant(long candidate) {
         state.vote(candidate);
-        if (part instanceof Follower follower) {
+        if (roleState instanceof Follower follower) {
             follower.granted();
         } else {
             // This replica was running a pre-vote, which it now abandons.
-            giveUp();
+            abandonCampaign();
         }
     }
 
-    private void giveUp() {
-        part = new Follower(state);
-        state.announce(part.role());
+    private void abandonCampaign() {
+        roleState = new Follower(state);
+        state.announce(roleState.role());
     }
 
     private void reply(Message.Vote to, boolean granted) {
@@ -325,7 +326,7 @@ public final class Replica {
      * @return true until the {@link Input.Persisted} of its last entry
      */
     public boolean isSyncing() {
-        return halted == null && part instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
+        return halted == null && roleState instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
     }
 
     /** Returns the newest membership, committed or not. It is empty if none is known. */
@@ -346,22 +347,22 @@ public final class Replica {
      * executes the effects of the same step.
      */
     public @Nullable Lease lease() {
-        return halted == null && part instanceof Leader leader ? leader.lease() : null;
+        return halted == null && roleState instanceof Leader leader ? leader.lease() : null;
     }
 
     /** Returns an immutable view of the current state. */
     public Status status() {
         List<Status.PeerStatus> peers = List.of();
-        long contact = state.rests() ? state.quiescentUntil : state.leaderContact;
+        long contact = state.isQuiescent() ? state.quiescentUntil : state.leaderContact;
         long uncommitted = 0;
         int reads = 0;
-        if (part instanceof Leader leader) {
-            contact = state.rests() ? state.quiescentUntil : leader.quorumContact();
+        if (roleState instanceof Leader leader) {
+            contact = state.isQuiescent() ? state.quiescentUntil : leader.quorumContact();
             uncommitted = leader.uncommittedBytes();
             reads = leader.waitingReads();
             peers = statusOf(leader.peers());
         }
-        Role role = part.role();
+        Role role = roleState.role();
         return new Status(
                 role,
                 state.term(),
@@ -376,7 +377,7 @@ public final class Replica {
                 state.configurations.latestIndex(),
                 state.configurations.committed(state.commit()),
                 state.snapshotIndex(),
-                part instanceof Leader leader ? leader.successor() : 0,
+                roleState instanceof Leader leader ? leader.successor() : 0,
                 new Status.Backlog(
                         uncommitted,
                         reads,

@@ -25,7 +25,7 @@ final class ReplicaState {
     /** Peers whose connection is known to be broken. */
     final TreeSet<Long> unreachable = new TreeSet<>();
     /** Peers whose node has been heard from recently. */
-    final TreeSet<Long> speaking = new TreeSet<>();
+    final TreeSet<Long> heardPeers = new TreeSet<>();
 
     /** Collects the effects. The first step replaces it with the driver's buffer. */
     Effects effects = new Effects();
@@ -122,7 +122,7 @@ final class ReplicaState {
     boolean mayCampaign() {
         boolean wants = config.witness() ? needed : config.timing().patience() > 0;
         // A rejoining node replays old configurations, and may have been the only voter in one of them.
-        boolean lacks = decidesAlone() && heardCommit > log.lastIndex();
+        boolean lacks = isSoleVoter() && heardCommit > log.lastIndex();
         return wants
                 && !lacks
                 && !disowned
@@ -130,7 +130,7 @@ final class ReplicaState {
     }
 
     /** Returns whether this replica is the only voter. */
-    boolean decidesAlone() {
+    boolean isSoleVoter() {
         return electorate().isOnly(config.self());
     }
 
@@ -353,22 +353,23 @@ final class ReplicaState {
      * 4.2.3).
      */
     boolean leaderIsFresh() {
-        return leader != 0 && (rests() || now - leaderContact < config.timing().electionTicks());
+        return leader != 0
+                && (isQuiescent() || now - leaderContact < config.timing().electionTicks());
     }
 
     /** Returns whether this replica is quiescent. */
-    boolean rests() {
+    boolean isQuiescent() {
         return now < quiescentUntil;
     }
 
     /** Returns whether the node of a peer is out of contact, as far as is known. */
     boolean absent(long peer) {
-        return unreachable.contains(peer) || !speaking.contains(peer);
+        return unreachable.contains(peer) || !heardPeers.contains(peer);
     }
 
     /** Withholds all votes, including its own, while a lease may depend on them. A sole voter need not. */
     void withholdVotes() {
-        if (!decidesAlone()) {
+        if (!isSoleVoter()) {
             withheldUntil = now + config.timing().bindingTicks();
         }
     }
@@ -398,7 +399,7 @@ final class ReplicaState {
     }
 
     /** Returns a random election timeout. Each round uses a new one, so that split votes do not repeat. */
-    int drawElectionTicks() {
+    int randomElectionTicks() {
         int wait = config.timing().electionTicks() + random.upTo(config.timing().jitterTicks());
         return wait * Math.max(1, config.timing().patience()) + spreadTicks;
     }
@@ -407,7 +408,7 @@ final class ReplicaState {
      * Returns the delay before campaigning when there is known to be no leader. All voters compute the same order,
      * which differs per group. This avoids split votes when thousands of groups lose their leader at once.
      */
-    int drawTurnTicks() {
+    int campaignDelayTicks() {
         int beat = config.timing().heartbeatTicks();
         long own = turn(config.self());
         int before = 0;
@@ -425,13 +426,13 @@ final class ReplicaState {
     }
 
     /** Returns the timeout of the next election round, which is short while the leader appears to be down. */
-    int drawRoundTicks() {
+    int nextRoundTicks() {
         if (eagerRounds > 0) {
             eagerRounds--;
             int beat = config.timing().heartbeatTicks();
             return Math.max(1, beat / 2) + spreadTicks + random.upTo(beat);
         }
-        return drawElectionTicks();
+        return randomElectionTicks();
     }
 
     void announce(Role role) {

@@ -36,11 +36,11 @@ final class Replication {
     }
 
     /** Returns the index up to which the log may be compacted without setting back a follower that is catching up. */
-    long keeps(long base) {
+    long compactionLimit(long base) {
         long least = base;
         for (Progress each : peers) {
             if (each.contact + state.config.timing().electionTicks() > state.now()) {
-                least = Math.min(least, each.keeps(base));
+                least = Math.min(least, each.compactionLimit(base));
             }
         }
         return least;
@@ -166,7 +166,7 @@ final class Replication {
     }
 
     /** Handles a heartbeat reply, and resends if the reply shows that an append or its acknowledgement was lost. */
-    void beaten(Progress from, Message.HeartbeatReply reply) {
+    void heartbeatReplied(Progress from, Message.HeartbeatReply reply) {
         if (from.probing()) {
             from.retryProbe();
             if (from.next() > state.log.lastIndex()) {

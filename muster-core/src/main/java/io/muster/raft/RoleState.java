@@ -59,12 +59,12 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     void onSilent(long peer, boolean silent);
 
     /** Handles a pause of this node since the given tick. Only a quiescent group must react; others time out. */
-    default RoleState onStoodStill(long since) {
+    default RoleState onPaused(long since) {
         return this;
     }
 
     /** Handles a vote request that arrives while the group is quiescent. */
-    void onDisturbed(long by);
+    void onVoteWhileQuiescent(long by);
 
     /** Answers all pending requests when this role ends. */
     void leave();

@@ -28,27 +28,27 @@ class ProgressTest {
     void compactionIsDeferredWhileTheFollowerIsCatchingUp() {
         progress.offered(1_000);
         for (long taken = 2; taken <= 10; taken++) {
-            assertEquals(1_000, progress.keeps(taken * 1_000), "it fetches");
+            assertEquals(1_000, progress.compactionLimit(taken * 1_000), "it fetches");
         }
         progress.matched(1_000, 0);
         for (long taken = 11; taken <= 99; taken++) {
             long holds = 1_000 + (taken - 10) * 1_100;
             progress.matched(holds, 0);
-            assertEquals(holds, progress.keeps(taken * 1_000));
+            assertEquals(holds, progress.compactionLimit(taken * 1_000));
         }
         progress.matched(101_000, 0);
-        assertEquals(100_000, progress.keeps(100_000), "it is level");
+        assertEquals(100_000, progress.compactionLimit(100_000), "it is level");
     }
 
     @Test
     void compactionIsDeferredAgainAfterANewSnapshotOffer() {
         progress.offered(1_000);
         long taken = 2_000;
-        while (progress.keeps(taken) == 1_000) {
+        while (progress.compactionLimit(taken) == 1_000) {
             taken += 1_000;
         }
         progress.offered(taken);
-        assertEquals(taken, progress.keeps(taken + 1_000));
+        assertEquals(taken, progress.compactionLimit(taken + 1_000));
     }
 
     @Test

@@ -58,9 +58,12 @@ class SnapshotTest {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(5, 1), 0));
         Message.SnapshotOffer offer =
-                messages(beaten(leader), Message.SnapshotOffer.class).getFirst();
+                messages(heartbeatReplied(leader), Message.SnapshotOffer.class).getFirst();
         assertEquals(new EntryId(5, 1), offer.mark().last());
-        assertEquals(1, messages(beaten(leader), Message.SnapshotOffer.class).size(), "it may be lost");
+        assertEquals(
+                1,
+                messages(heartbeatReplied(leader), Message.SnapshotOffer.class).size(),
+                "it may be lost");
         leader.step(Probe.propose(5));
         Message.Append append =
                 messages(leader.receive(leader.ack(3, 5)), Message.Append.class).getFirst();
@@ -68,7 +71,7 @@ class SnapshotTest {
         assertEquals(6, append.entries().getFirst().index());
     }
 
-    private static List<Effect> beaten(Probe leader) {
+    private static List<Effect> heartbeatReplied(Probe leader) {
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
                 .filter(each -> each.to() == 3 && each.round() != Message.Heartbeat.NO_ROUND)
                 .findFirst()
@@ -81,7 +84,9 @@ class SnapshotTest {
     void compactionIsDeferredForALimitedTimeDuringASnapshotFetch() {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(3, 1), 0));
-        assertEquals(1, messages(beaten(leader), Message.SnapshotOffer.class).size());
+        assertEquals(
+                1,
+                messages(heartbeatReplied(leader), Message.SnapshotOffer.class).size());
         for (int i = 1; i < KEPT; i++) {
             assertEquals(
                     List.of(), only(leader.step(new Input.SnapshotTaken(mark(5, 1), 0)), Write.CompactPrefix.class));
@@ -198,7 +203,7 @@ class SnapshotTest {
         leader.step(new Input.SnapshotTaken(mark(3, 1), 0));
         leader.step(new Input.SnapshotFetched(mark(5, 1)));
         Message.SnapshotOffer offer =
-                messages(beaten(leader), Message.SnapshotOffer.class).getFirst();
+                messages(heartbeatReplied(leader), Message.SnapshotOffer.class).getFirst();
         assertEquals(new EntryId(5, 1), offer.mark().last());
     }
 
@@ -324,6 +329,8 @@ class SnapshotTest {
         leader.step(new Input.SnapshotTaken(mark(5, 1), 0));
         assertEquals(
                 mark(5, 1),
-                messages(beaten(leader), Message.SnapshotOffer.class).getFirst().mark());
+                messages(heartbeatReplied(leader), Message.SnapshotOffer.class)
+                        .getFirst()
+                        .mark());
     }
 }

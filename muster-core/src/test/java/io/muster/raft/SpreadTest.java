@@ -17,7 +17,7 @@ class SpreadTest {
                                 self, group, Membership.ofVoters(1, 2, 3), timing, ReplicationLimits.DEFAULT, self),
                         Restored.empty(),
                         SPREAD)
-                .drawTurnTicks();
+                .campaignDelayTicks();
     }
 
     @Test

@@ -69,8 +69,8 @@ final class FaultSearch {
 
     /** Runs the search and returns its report. */
     String report() {
-        Ddmin.End end =
-                Ddmin.search(numbers(whole), this::mattering, this::mayContinue).end();
+        Ddmin.End end = Ddmin.search(numbers(whole), this::faultsIfFailing, this::mayContinue)
+                .end();
         Repeated least = best;
         if (least == null) {
             return "not minimised: " + (mayContinue() ? obstacle : "no run finished in time");
@@ -99,7 +99,7 @@ final class FaultSearch {
     }
 
     /** Reruns the test with some faults, on a thread that can be abandoned if the test never ends. */
-    private Optional<List<Integer>> mattering(List<Integer> part) {
+    private Optional<List<Integer>> faultsIfFailing(List<Integer> part) {
         runs++;
         FutureTask<Optional<Repeated>> run = new FutureTask<>(() -> failing(part));
         Thread thread = Thread.ofPlatform().daemon().name("muster-minimise").start(run);

@@ -82,7 +82,7 @@ public final class Minimiser {
             kinds();
         }
         fewerCallers();
-        Ddmin.Found<Integer> ddmin = Ddmin.search(numbers(best.faults()), this::mattering, this::mayContinue);
+        Ddmin.Found<Integer> ddmin = Ddmin.search(numbers(best.faults()), this::faultsIfFailing, this::mayContinue);
         fewerCallers();
         earlierEnd();
         return found(
@@ -120,7 +120,7 @@ public final class Minimiser {
         return same;
     }
 
-    private Optional<List<Integer>> mattering(List<Integer> part) {
+    private Optional<List<Integer>> faultsIfFailing(List<Integer> part) {
         return fails(best.replay().only(part)) ? Optional.of(numbers(best.faults())) : Optional.empty();
     }
 
@@ -185,7 +185,7 @@ public final class Minimiser {
                 "repeat the minimised run with: " + replay.command(),
                 whole.details(),
                 "the minimised run: " + best.headline(),
-                best.story());
+                best.eventReport());
         return new Minimised(replay, best.faults(), whole.faults().size(), new SimFailure(report, best.broken()));
     }
 }

@@ -38,18 +38,18 @@ final class Rerun {
      */
     @Nullable
     Throwable runOn(Sim sim) {
-        IdentityHashMap<Object, Object> anew = new IdentityHashMap<>();
+        IdentityHashMap<Object, Object> newInstances = new IdentityHashMap<>();
         Object outer = null;
         for (Object used : context.getRequiredTestInstances().getAllInstances()) {
             outer = context.getExecutableInvoker().invoke(used.getClass().getDeclaredConstructors()[0], outer);
-            anew.put(used, outer);
+            newInstances.put(used, outer);
         }
         Throwable first = null;
         for (int i = 0; i < steps.size() && first == null; i++) {
-            first = failureOf(steps.get(i), anew, sim);
+            first = failureOf(steps.get(i), newInstances, sim);
         }
         for (ReflectiveInvocationContext<Method> cleanup : cleanups) {
-            Throwable failure = failureOf(cleanup, anew, sim);
+            Throwable failure = failureOf(cleanup, newInstances, sim);
             first = first == null ? failure : first;
         }
         try {
@@ -70,7 +70,7 @@ final class Rerun {
     }
 
     private static @Nullable Throwable failureOf(
-            ReflectiveInvocationContext<Method> call, IdentityHashMap<Object, Object> anew, Sim sim) {
+            ReflectiveInvocationContext<Method> call, IdentityHashMap<Object, Object> newInstances, Sim sim) {
         Method method = call.getExecutable();
         Parameter[] parameters = method.getParameters();
         Object[] arguments = call.getArguments().toArray();
@@ -84,7 +84,7 @@ final class Rerun {
                 }
             }
             method.setAccessible(true);
-            method.invoke(anew.get(call.getTarget().orElseThrow()), arguments);
+            method.invoke(newInstances.get(call.getTarget().orElseThrow()), arguments);
             return null;
         } catch (InvocationTargetException e) {
             return e.getCause();

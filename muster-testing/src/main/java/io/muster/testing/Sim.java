@@ -2,9 +2,9 @@ package io.muster.testing;
 
 import io.muster.raft.InvariantViolation;
 import io.muster.testing.host.Beans;
+import io.muster.testing.host.ClusterMonitor;
 import io.muster.testing.host.Machine;
 import io.muster.testing.host.Settings;
-import io.muster.testing.host.Witness;
 import io.muster.testing.nemesis.Fault;
 import io.muster.testing.nemesis.Schedule;
 import io.muster.testing.sim.SimDisk;
@@ -52,7 +52,7 @@ public final class Sim implements AutoCloseable {
     private final Replay replay;
     private final Schedule schedule;
     private final SimWorld world;
-    private final Witness witness = new Witness();
+    private final ClusterMonitor monitor = new ClusterMonitor();
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
@@ -72,7 +72,7 @@ public final class Sim implements AutoCloseable {
         this.command = command;
         this.settings = Settings.ofTest(config);
         for (SimNode node : world.nodes()) {
-            machines.put(node.name(), new Machine(world, node.index(), witness, beans, config));
+            machines.put(node.name(), new Machine(world, node.index(), monitor, beans, config));
         }
     }
 
@@ -361,7 +361,7 @@ public final class Sim implements AutoCloseable {
      */
     public void checkLinearizable() {
         check();
-        String wrong = witness.contradiction();
+        String wrong = monitor.contradiction();
         if (wrong != null) {
             throw new SimFailure(report(wrong), new InvariantViolation("O1", wrong));
         }
@@ -389,7 +389,7 @@ public final class Sim implements AutoCloseable {
 
     /** Fails if the replicas have diverged, even if the call that detected it swallowed the failure. */
     void check() {
-        InvariantViolation found = witness.disagreement();
+        InvariantViolation found = monitor.disagreement();
         if (found != null) {
             throw broken(found);
         }

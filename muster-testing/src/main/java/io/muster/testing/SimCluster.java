@@ -44,7 +44,7 @@ public final class SimCluster {
     private int callers;
 
     private SimCluster(long seed, SimOptions options) {
-        world = new SimWorld(seed, options, KeyValue.tellingTo(Collections.nCopies(options.groups(), oracle)));
+        world = new SimWorld(seed, options, KeyValue.reportingTo(Collections.nCopies(options.groups(), oracle)));
         recorder = new Recorder(world.scheduler()::now);
     }
 

@@ -49,7 +49,7 @@ public final class SimNodes implements AutoCloseable {
     private final Map<String, String> properties;
     private final Function<String, Map<String, CommandHandler>> groups;
     private final Function<String, Map<String, String>> ofNode;
-    private final int founders;
+    private final int initialVoters;
     private final Consumer<MusterNode> onStart;
     private final Consumer<MusterNode> beforeStop;
     private final Map<String, MusterNode> started = new TreeMap<>();
@@ -63,7 +63,7 @@ public final class SimNodes implements AutoCloseable {
         properties = Map.copyOf(builder.properties);
         groups = builder.groups;
         ofNode = builder.ofNode;
-        founders = Math.min(builder.founders, builder.nodes);
+        initialVoters = Math.min(builder.initialVoters, builder.nodes);
         onStart = builder.onStart;
         beforeStop = builder.beforeStop;
     }
@@ -160,7 +160,7 @@ public final class SimNodes implements AutoCloseable {
         keys.putAll(ofNode.apply(id));
         keys.putAll(recovery.keys());
         MusterNode node =
-                PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : founders, keys, groups.apply(id));
+                PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : initialVoters, keys, groups.apply(id));
         started.put(id, node);
         onStart.accept(node);
     }
@@ -376,7 +376,7 @@ public final class SimNodes implements AutoCloseable {
         private final long seed;
         private final Map<String, String> properties = new TreeMap<>();
         private int nodes = 3;
-        private int founders = NODES_MAX;
+        private int initialVoters = NODES_MAX;
         private Function<String, Map<String, String>> ofNode = id -> Map.of();
         private Function<String, Map<String, CommandHandler>> groups = id -> Map.of();
         private Consumer<MusterNode> onStart = node -> {};
@@ -444,7 +444,7 @@ public final class SimNodes implements AutoCloseable {
             if (count < 1) {
                 throw new IllegalArgumentException(count + " founders: a test cluster needs at least 1");
             }
-            founders = count;
+            initialVoters = count;
             return this;
         }
 
@@ -474,7 +474,7 @@ public final class SimNodes implements AutoCloseable {
         public SimNodes start() {
             SimNodes sim = new SimNodes(this);
             try {
-                sim.ids().subList(0, sim.founders).forEach(sim::restart);
+                sim.ids().subList(0, sim.initialVoters).forEach(sim::restart);
                 return sim;
             } catch (RuntimeException | Error e) {
                 sim.close();

@@ -73,16 +73,16 @@ public final class SwarmRun {
         for (int i = 0; i < options.groups(); i++) {
             oracles.add(new ClientOracle());
         }
-        world = new SimWorld(replay.seed(), options, KeyValue.tellingTo(oracles));
+        world = new SimWorld(replay.seed(), options, KeyValue.reportingTo(oracles));
         together = start(world.random());
         SplittableRandom members = world.random();
         // Membership changes exclude disk damage: a shrunken group could lose its majority with one disk.
         boolean changes = options.nodes() > 2 && members.nextInt(100) < CHURN_PERCENT;
         churn = changes ? new Churn(world, schedule, members) : null;
         // A separate random source keeps the seeds without dynamic groups unchanged.
-        SplittableRandom apart = new SplittableRandom(Long.rotateLeft(replay.seed(), 32) ^ TENANTS_SALT);
-        boolean comeAndGo = churn == null && apart.nextInt(TENANTS_ONE_IN) == 0;
-        tenants = comeAndGo ? new Tenants(world, schedule, apart) : null;
+        SplittableRandom tenantRandom = new SplittableRandom(Long.rotateLeft(replay.seed(), 32) ^ TENANTS_SALT);
+        boolean dynamicGroups = churn == null && tenantRandom.nextInt(TENANTS_ONE_IN) == 0;
+        tenants = dynamicGroups ? new Tenants(world, schedule, tenantRandom) : null;
         // Create the faults before the callers, so that their randomness does not depend on the number of callers.
         swarm = new Swarm(world, schedule, !changes && options.witness() == 0);
         load = new Workload(world, oracles, replay.clients());
@@ -152,7 +152,7 @@ public final class SwarmRun {
                 200L << random.nextInt(8),
                 50L << random.nextInt(8),
                 random.nextInt(10) == 0 ? 100_000 : 100L << random.nextInt(8));
-        SimOptions drawn = new SimOptions(
+        SimOptions options = new SimOptions(
                 sizes[random.nextInt(sizes.length)],
                 random.nextInt(4) == 0 ? 2 : 1,
                 10_000,
@@ -163,8 +163,8 @@ public final class SwarmRun {
                 random.nextInt(4) == 0 ? 100_000 : 5L << random.nextInt(8),
                 pace,
                 0);
-        boolean witness = drawn.nodes() > 2 && random.nextInt(WITNESS_ONE_IN) == 0;
-        return witness ? drawn.withWitness(1 + random.nextInt(drawn.nodes())) : drawn;
+        boolean witness = options.nodes() > 2 && random.nextInt(WITNESS_ONE_IN) == 0;
+        return witness ? options.withWitness(1 + random.nextInt(options.nodes())) : options;
     }
 
     private void guarded() {
@@ -230,11 +230,11 @@ public final class SwarmRun {
                 "cluster: " + parameters,
                 "callers: " + load,
                 "nemeses: " + swarm + (together ? "" : ", nodes start late"),
-                story());
+                eventReport());
     }
 
     /** Returns the failure details, faults, node states and last events. */
-    String story() {
+    String eventReport() {
         List<String> lines = new ArrayList<>(facts().lines().skip(1).toList());
         lines.add(schedule.toString());
         world.nodes().forEach(node -> lines.add(world.trace().named(node.toString())));
@@ -259,15 +259,15 @@ public final class SwarmRun {
         world.counts().add("witness: seeds", witness ? 1 : 0);
         // A deleted group readmits no wiped node, so its majority may need every other node.
         boolean orphans = tenants != null && world.counts().of("disk: directories wiped") > 0;
-        List<SimNode> core = swarm.heal(churn != null || witness || orphans);
+        List<SimNode> healthyNodes = swarm.heal(churn != null || witness || orphans);
         if (churn != null) {
-            churn.settle(core, load::suspend);
-            core = witness ? core : swarm.leaveSome();
+            churn.settle(healthyNodes, load::suspend);
+            healthyNodes = witness ? healthyNodes : swarm.leaveSome();
         }
         if (tenants != null) {
-            tenants.settle(core);
+            tenants.settle(healthyNodes);
         }
-        new Aftermath(world, oracles, load, core).judge();
+        new FinalChecks(world, oracles, load, healthyNodes).judge();
         world.trace().mix(world.scheduler().ran());
         return new Result(
                 replay.seed(),

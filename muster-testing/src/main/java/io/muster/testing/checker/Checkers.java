@@ -15,15 +15,15 @@ import java.util.Set;
 public final class Checkers extends Checker {
     private final List<Checker> all;
     private final Checker[] onStart;
-    private final Audience onInput;
-    private final Audience onReceive;
-    private final Audience onWrite;
-    private final Audience onStep;
+    private final Subscribers onInput;
+    private final Subscribers onReceive;
+    private final Subscribers onWrite;
+    private final Subscribers onStep;
     private final Checker[] onWrote;
     private final Checker[] onTurn;
     private final Checker[] onCommit;
     private final Checker[] onLead;
-    private final Audience onSend;
+    private final Subscribers onSend;
     private final Checker[] onForce;
     private final Checker[] onApply;
     private final Checker[] onRestore;
@@ -38,27 +38,27 @@ public final class Checkers extends Checker {
 
     Checkers(List<Checker> checkers) {
         all = checkers;
-        onStart = looking("started", NodeView.class);
-        onInput = new Audience(all, "stepping", NodeView.class, Input.class);
-        onReceive = new Audience(all, "receiving", NodeView.class, Message.class);
-        onWrite = new Audience(all, "writing", NodeView.class, Write.class);
-        onStep = new Audience(all, "stepped", NodeView.class);
-        onWrote = looking("wrote", NodeView.class);
-        onTurn = looking("turned", NodeView.class);
-        onCommit = looking("committed", NodeView.class);
-        onLead = looking("leading", NodeView.class);
-        onSend = new Audience(all, "sending", NodeView.class, Message.class);
-        onForce = looking("forced", NodeView.class);
-        onApply = looking("applying", NodeView.class, Entry.class);
-        onRestore = looking("restoring", NodeView.class, SnapshotMark.class);
-        onExecuted = looking("executed", NodeView.class, long.class, long.class);
-        onAnswer = looking("answering", NodeView.class, long.class, long.class);
-        onRead = looking("reading", NodeView.class, long.class, long.class);
-        onKnown = looking("known", NodeView.class, Consistency.class);
+        onStart = subscribersOf("started", NodeView.class);
+        onInput = new Subscribers(all, "stepping", NodeView.class, Input.class);
+        onReceive = new Subscribers(all, "receiving", NodeView.class, Message.class);
+        onWrite = new Subscribers(all, "writing", NodeView.class, Write.class);
+        onStep = new Subscribers(all, "stepped", NodeView.class);
+        onWrote = subscribersOf("wrote", NodeView.class);
+        onTurn = subscribersOf("turned", NodeView.class);
+        onCommit = subscribersOf("committed", NodeView.class);
+        onLead = subscribersOf("leading", NodeView.class);
+        onSend = new Subscribers(all, "sending", NodeView.class, Message.class);
+        onForce = subscribersOf("forced", NodeView.class);
+        onApply = subscribersOf("applying", NodeView.class, Entry.class);
+        onRestore = subscribersOf("restoring", NodeView.class, SnapshotMark.class);
+        onExecuted = subscribersOf("executed", NodeView.class, long.class, long.class);
+        onAnswer = subscribersOf("answering", NodeView.class, long.class, long.class);
+        onRead = subscribersOf("reading", NodeView.class, long.class, long.class);
+        onKnown = subscribersOf("known", NodeView.class, Consistency.class);
     }
 
-    private Checker[] looking(String event, Class<?>... parameters) {
-        return new Audience(all, event, parameters).all();
+    private Checker[] subscribersOf(String event, Class<?>... parameters) {
+        return new Subscribers(all, event, parameters).all();
     }
 
     /**

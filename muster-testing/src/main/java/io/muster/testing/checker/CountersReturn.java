@@ -20,7 +20,7 @@ final class CountersReturn extends Checker {
     public void stepped(NodeView node) {
         Status.Backlog now = node.status().backlog();
         if ((now.uncommitted() | now.reads() | now.held() | now.writes() | now.applying()) < 0) {
-            throw lessThanNothing(node);
+            throw negativeCounter(node);
         }
     }
 
@@ -29,12 +29,12 @@ final class CountersReturn extends Checker {
         List<Status.PeerStatus> peers = leader.status().peers();
         for (int i = 0; i < peers.size(); i++) {
             if (peers.get(i).inflight() < 0) {
-                throw lessThanNothing(leader);
+                throw negativeCounter(leader);
             }
         }
     }
 
-    private InvariantViolation lessThanNothing(NodeView node) {
+    private InvariantViolation negativeCounter(NodeView node) {
         return new InvariantViolation(id(), node.name() + " has a negative in-flight counter: " + node.status());
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadIndexFresh extends Checker {
     /** A pending read index request. */
-    private static final class Question {
+    private static final class ReadRequest {
         private final long committed;
         private final boolean byLease;
         // The leader's term and last sent round when the read arrived.
@@ -28,7 +28,7 @@ final class ReadIndexFresh extends Checker {
         private long begun;
         private @Nullable Electorate electorate;
 
-        Question(long committed, boolean byLease) {
+        ReadRequest(long committed, boolean byLease) {
             this.committed = committed;
             this.byLease = byLease;
         }
@@ -93,7 +93,7 @@ final class ReadIndexFresh extends Checker {
     }
 
     private final CommittedLog committed;
-    private final Map<Long, Question> questions = new HashMap<>();
+    private final Map<Long, ReadRequest> requests = new HashMap<>();
     private final Map<Long, Rounds> leaders = new HashMap<>();
 
     ReadIndexFresh(CommittedLog committed) {
@@ -115,8 +115,8 @@ final class ReadIndexFresh extends Checker {
         if (!(input instanceof Input.ReadAsked asked)) {
             return;
         }
-        Question question = new Question(committed.log().last(), asked.lease());
-        if (questions.putIfAbsent(asked.read(), question) != null) {
+        ReadRequest request = new ReadRequest(committed.log().last(), asked.lease());
+        if (requests.putIfAbsent(asked.read(), request) != null) {
             throw new InvariantViolation(id(), node.name() + " reuses read id " + asked.read());
         }
         if (node.status().role() == Role.LEADER) {
@@ -126,19 +126,19 @@ final class ReadIndexFresh extends Checker {
 
     private void arrives(NodeView leader, long read) {
         long term = leader.status().term();
-        question(leader, read)
+        request(leader, read)
                 .arrives(
                         term,
                         of(leader).leftIn(term),
                         leader.status().membership().electorate());
     }
 
-    private Question question(NodeView node, long read) {
-        Question question = questions.get(read);
-        if (question == null) {
+    private ReadRequest request(NodeView node, long read) {
+        ReadRequest request = requests.get(read);
+        if (request == null) {
             throw new InvariantViolation(id(), node.name() + " received read " + read + ", which no node requested");
         }
-        return question;
+        return request;
     }
 
     @Override
@@ -168,36 +168,36 @@ final class ReadIndexFresh extends Checker {
 
     @Override
     public void answering(NodeView node, long read, long index) {
-        Question question = question(node, read);
+        ReadRequest request = request(node, read);
         if (node.status().role() == Role.LEADER) {
             confirmed(node, read, node.status().term());
         }
-        if (index < question.committed) {
+        if (index < request.committed) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " got index " + index + " for read " + read + ", but " + question.committed
+                    node.name() + " got index " + index + " for read " + read + ", but " + request.committed
                             + " was committed before it was requested");
         }
     }
 
     private void confirmed(NodeView leader, long read, long term) {
-        Question question = question(leader, read);
-        if (question.byLease) {
+        ReadRequest request = request(leader, read);
+        if (request.byLease) {
             // RD4 checks whether a lease read is allowed. Its index is still checked.
             return;
         }
         Rounds rounds = of(leader);
         Electorate electorate = leader.status().membership().electorate();
         LongPredicate heard =
-                voter -> voter == leader.key() || (rounds.term == term && rounds.heardLater(voter, question.begun));
+                voter -> voter == leader.key() || (rounds.term == term && rounds.heardLater(voter, request.begun));
         // A quorum of the voters at the time of the request also suffices: a leader elected by newer voters came later.
         boolean fresh =
-                electorate.decidedBy(heard) || (question.electorate != null && question.electorate.decidedBy(heard));
-        if (question.term != term || !fresh) {
+                electorate.decidedBy(heard) || (request.electorate != null && request.electorate.decidedBy(heard));
+        if (request.term != term || !fresh) {
             throw new InvariantViolation(
                     id(),
                     leader.name() + " confirms read " + read + " in term " + term + ", but it arrived in term "
-                            + question.term + " after round " + question.begun + ", and no majority of " + electorate
+                            + request.term + " after round " + request.begun + ", and no majority of " + electorate
                             + " has received a later one");
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * than one already returned, and no refused write was applied.
  */
 final class CallHistory {
-    private final GroupWitness witness;
+    private final ReplicaComparison comparison;
     private final List<Call> calls = new ArrayList<>();
     private final Map<Object, Long> firstCalled = new HashMap<>();
     private long now;
@@ -66,8 +66,8 @@ final class CallHistory {
         }
     }
 
-    CallHistory(GroupWitness witness) {
-        this.witness = witness;
+    CallHistory(ReplicaComparison comparison) {
+        this.comparison = comparison;
     }
 
     /** Records the start of a write. A retry with the same id or key keeps the original start time. */
@@ -118,7 +118,7 @@ final class CallHistory {
             }
         }
         String shared = shared();
-        return shared == null ? disorder() : shared;
+        return shared == null ? orderViolation() : shared;
     }
 
     /** Returns how many calls were answered. */
@@ -128,7 +128,7 @@ final class CallHistory {
 
     private @Nullable String wrong(Call write) {
         if (write.answered()) {
-            GroupWitness.Step step = witness.at(write.index);
+            ReplicaComparison.Step step = comparison.at(write.index);
             if (step == null) {
                 return write + " was answered with entry " + write.index + ", which no replica has applied";
             }
@@ -145,7 +145,7 @@ final class CallHistory {
             return null;
         }
         boolean vanished = calls.stream().filter(call -> id.equals(call.id)).allMatch(call -> call.refused);
-        return vanished && witness.executed(id) ? write + " failed definitely, but was applied" : null;
+        return vanished && comparison.executed(id) ? write + " failed definitely, but was applied" : null;
     }
 
     /** Returns a description of two distinct writes that were answered with the same log entry, or null. */
@@ -162,7 +162,7 @@ final class CallHistory {
     }
 
     /** Checks real-time order: a call must see every entry that was returned before it began. */
-    private @Nullable String disorder() {
+    private @Nullable String orderViolation() {
         TreeMap<Long, Call> events = new TreeMap<>();
         for (Call call : calls) {
             if (call.answered()) {
@@ -171,20 +171,20 @@ final class CallHistory {
                 events.put(call.returned, call);
             }
         }
-        Call told = null;
+        Call newestReturned = null;
         for (Map.Entry<Long, Call> event : events.entrySet()) {
             Call call = event.getValue();
             if (event.getKey() == call.returned) {
-                told = told == null || told.index < call.index ? call : told;
-            } else if (told != null && behind(call, told)) {
-                return call + " began after " + told + " had returned, but is ordered before it: entry " + call.index
-                        + " versus entry " + told.index;
+                newestReturned = newestReturned == null || newestReturned.index < call.index ? call : newestReturned;
+            } else if (newestReturned != null && behind(call, newestReturned)) {
+                return call + " began after " + newestReturned + " had returned, but is ordered before it: entry "
+                        + call.index + " versus entry " + newestReturned.index;
             }
         }
         return null;
     }
 
-    private static boolean behind(Call call, Call told) {
-        return call.command == null ? call.index < told.index : call.index <= told.index;
+    private static boolean behind(Call call, Call newestReturned) {
+        return call.command == null ? call.index < newestReturned.index : call.index <= newestReturned.index;
     }
 }

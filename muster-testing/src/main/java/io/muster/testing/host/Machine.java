@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Machine {
     private final SimNode node;
     private final SimWorld world;
-    private final Witness witness;
+    private final ClusterMonitor monitor;
     private final Beans beans;
     private final Map<String, String> keys;
     private @Nullable Application application;
@@ -29,10 +29,10 @@ public final class Machine {
      * @param index the index of the simulated node
      * @param keys configuration keys in addition to those that the simulator sets
      */
-    public Machine(SimWorld world, int index, Witness witness, Beans beans, Map<String, String> keys) {
+    public Machine(SimWorld world, int index, ClusterMonitor monitor, Beans beans, Map<String, String> keys) {
         this.world = world;
         this.node = world.node(index);
-        this.witness = witness;
+        this.monitor = monitor;
         this.beans = beans;
         this.keys = MachineKeys.of(world, node, keys);
     }
@@ -94,12 +94,12 @@ public final class Machine {
         Map<String, WatchedHandler> replicas = new LinkedHashMap<>();
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         groups.forEach((name, handler) -> {
-            WatchedHandler one = new WatchedHandler(handler, incarnation, witness.group(name), world.scheduler());
+            WatchedHandler one = new WatchedHandler(handler, incarnation, monitor.group(name), world.scheduler());
             replicas.put(name, one);
             handlers.put(name, one);
         });
         RunningNode started = SimHost.start(node, config, handlers, schema);
-        WatchedNode shown = new WatchedNode(node, started, replicas, witness);
+        WatchedNode shown = new WatchedNode(node, started, replicas, monitor);
         watched = shown;
         return shown;
     }

@@ -26,19 +26,19 @@ public final class PlainMachine {
     public static MusterNode start(
             SimWorld world,
             SimNode node,
-            int founders,
+            int initialVoters,
             Map<String, String> properties,
             Map<String, CommandHandler> groups) {
         Map<String, String> keys = MachineKeys.of(world, node, properties);
-        if (node.index() >= founders) {
+        if (node.index() >= initialVoters) {
             keys.put("muster.bootstrap.join", "true");
         } else {
-            keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, founders)));
+            keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, initialVoters)));
         }
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         return SimNodeFactory.on(
-                (read, handlers, schema) ->
-                        new WatchedNode(node, SimHost.start(node, read, handlers, schema), Map.of(), new Witness()),
+                (read, handlers, schema) -> new WatchedNode(
+                        node, SimHost.start(node, read, handlers, schema), Map.of(), new ClusterMonitor()),
                 () -> MusterNode.start(config, groups, 0, Storage.STANDARD));
     }
 }

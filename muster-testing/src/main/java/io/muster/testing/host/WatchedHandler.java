@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command handler decorator that reports the results and state of one replica incarnation to its
- * {@link GroupWitness}.
+ * {@link ReplicaComparison}.
  */
 final class WatchedHandler implements CommandHandler {
     private final CommandHandler replica;
     private final String incarnation;
-    private final GroupWitness witness;
+    private final ReplicaComparison comparison;
     private final SimScheduler scheduler;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private long position;
     // The position of the last command within its entry; above 0 only in a bulk write.
     private int part;
 
-    WatchedHandler(CommandHandler replica, String incarnation, GroupWitness witness, SimScheduler scheduler) {
+    WatchedHandler(CommandHandler replica, String incarnation, ReplicaComparison comparison, SimScheduler scheduler) {
         this.replica = replica;
         this.incarnation = incarnation;
-        this.witness = witness;
+        this.comparison = comparison;
         this.scheduler = scheduler;
     }
 
@@ -45,19 +45,19 @@ final class WatchedHandler implements CommandHandler {
     public byte[] apply(byte[] command, ApplyContext context) {
         byte[] given = command.clone();
         if (position != context.index()) {
-            witness.letTimePass(context.index());
+            comparison.letTimePass(context.index());
         }
         byte[] result = within(command, context);
-        witness.timePassed(context.index());
+        comparison.timePassed(context.index());
         long before = position;
         position = context.index();
         part = position == before ? part + 1 : 0;
         try {
-            witness.applied(
+            comparison.applied(
                     before,
                     position,
                     part,
-                    new GroupWitness.Step(
+                    new ReplicaComparison.Step(
                             incarnation,
                             replica.describe(given),
                             given,
@@ -181,7 +181,7 @@ final class WatchedHandler implements CommandHandler {
         position = new DataInputStream(in).readLong();
         replica.load(in);
         try {
-            witness.loaded(position, incarnation, replica.digests());
+            comparison.loaded(position, incarnation, replica.digests());
         } catch (InvariantViolation found) {
             scheduler.fail(found);
         }

@@ -24,11 +24,11 @@ final class WatchedNode implements RunningNode {
     private final Map<String, WatchedGroup> groups = new TreeMap<>();
     private final Thread owner = Thread.currentThread();
 
-    WatchedNode(SimNode machine, RunningNode node, Map<String, WatchedHandler> replicas, Witness witness) {
+    WatchedNode(SimNode machine, RunningNode node, Map<String, WatchedHandler> replicas, ClusterMonitor monitor) {
         this.machine = machine;
         this.node = node;
         replicas.forEach((name, replica) -> groups.put(
-                name, new WatchedGroup(machine.name(), node.group(name), replica, witness.history(name), owner)));
+                name, new WatchedGroup(machine.name(), node.group(name), replica, monitor.history(name), owner)));
     }
 
     /** Fails the open calls of all groups after the machine has crashed. */

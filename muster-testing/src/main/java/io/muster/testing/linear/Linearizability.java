@@ -99,22 +99,22 @@ public final class Linearizability {
 
     /** Returns the operations reported as failed whose taking effect would explain the history. */
     private static <S> List<Operation> culprits(Model<S> model, List<Operation> operations, long stepsMax) {
-        List<Operation> forgiven = new ArrayList<>();
+        List<Operation> relaxed = new ArrayList<>();
         IdentityHashMap<Operation, Operation> failed = new IdentityHashMap<>();
         for (Operation each : operations) {
             if (each.outcome() instanceof Outcome.Failed) {
                 Operation open = new Operation(
                         each.process(), each.action(), each.called(), each.returned(), new Outcome.Unknown());
                 failed.put(open, each);
-                forgiven.add(open);
+                relaxed.add(open);
             } else {
-                forgiven.add(each);
+                relaxed.add(each);
             }
         }
         if (failed.isEmpty()) {
             return List.of();
         }
-        Search<S> search = new Search<>(model, forgiven, stepsMax / 100);
+        Search<S> search = new Search<>(model, relaxed, stepsMax / 100);
         if (search.run() != Search.End.FOUND) {
             return List.of();
         }

@@ -69,7 +69,7 @@ final class Search<S> {
     private final List<Operation> finished = new ArrayList<>();
     private final List<Operation> unknown = new ArrayList<>();
     /** For each operation of unknown outcome, the index of the previous such operation with an equal action, or -1. */
-    private final int[] twins;
+    private final int[] previousEqual;
 
     private final long[] high;
     private final long[] low;
@@ -107,20 +107,20 @@ final class Search<S> {
         }
         unknown.sort(Comparator.comparingLong(Operation::called));
         timeline = new Timeline(finished);
-        twins = twins(unknown);
+        previousEqual = previousEqual(unknown);
         SplittableRandom random = new SplittableRandom(FINGERPRINTS);
         high = random.longs(finished.size()).toArray();
         low = random.longs(finished.size()).toArray();
     }
 
-    private static int[] twins(List<Operation> unknown) {
-        int[] twins = new int[unknown.size()];
+    private static int[] previousEqual(List<Operation> unknown) {
+        int[] previousEqual = new int[unknown.size()];
         Map<Action, Integer> latest = new HashMap<>();
-        for (int i = 0; i < twins.length; i++) {
+        for (int i = 0; i < previousEqual.length; i++) {
             Integer before = latest.put(unknown.get(i).action(), i);
-            twins[i] = before == null ? -1 : before;
+            previousEqual[i] = before == null ? -1 : before;
         }
-        return twins;
+        return previousEqual;
     }
 
     End run() {
@@ -187,8 +187,8 @@ final class Search<S> {
     private boolean nextBranch(Node<S> node, int barrier) {
         Branch<S> branch = node.current();
         long latest = timeline.time(barrier);
-        for (int i = 0; i < twins.length && unknown.get(i).called() <= latest; i++) {
-            boolean turn = twins[i] < 0 || branch.chosen.has(twins[i]);
+        for (int i = 0; i < previousEqual.length && unknown.get(i).called() <= latest; i++) {
+            boolean turn = previousEqual[i] < 0 || branch.chosen.has(previousEqual[i]);
             if (turn && !branch.chosen.has(i)) {
                 steps++;
                 S state = model.step(branch.state, unknown.get(i).action()).state();

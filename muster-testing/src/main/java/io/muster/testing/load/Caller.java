@@ -84,7 +84,7 @@ public final class Caller {
             acknowledged = true;
             node.guarded(() -> {
                 long before = KeyValue.before(result.bytes());
-                Requests.told(recorded, before);
+                Requests.succeeded(recorded, before);
                 oracle.acknowledged(serial, result.index(), before);
             });
         }
@@ -219,7 +219,7 @@ public final class Caller {
                         read.answered = true;
                         read.value = seen.value();
                         node.guarded(() -> {
-                            Requests.told(read.recorded, seen.value());
+                            Requests.succeeded(read.recorded, seen.value());
                             oracle.read(number, demanded, key, seen.value(), seen.position());
                         });
                     }

@@ -39,7 +39,7 @@ public final class KeyValue implements SimState {
     }
 
     /** Returns a factory for state machines that report to the oracle of their group. */
-    public static SimState.Factory tellingTo(List<ClientOracle> oracles) {
+    public static SimState.Factory reportingTo(List<ClientOracle> oracles) {
         return (SimNode node, int group) -> new KeyValue(node.view(group), oracles.get(group));
     }
 

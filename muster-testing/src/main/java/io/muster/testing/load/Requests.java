@@ -16,7 +16,7 @@ final class Requests {
     }
 
     /** Records the result of a call, where 0 means that the key was absent. */
-    static void told(Recorder.@Nullable Call call, long value) {
+    static void succeeded(Recorder.@Nullable Call call, long value) {
         if (call != null) {
             call.ok(value == 0 ? null : Long.toString(value));
         }

@@ -37,7 +37,7 @@ final class SimClient {
     private final ClientOracle oracle;
     private final SplittableRandom random;
     private final long attemptMicros;
-    private final boolean drawsIds;
+    private final boolean assignsIds;
     /** Whether this client is a liveness probe, which stops after one successful write and one linearizable read. */
     private final boolean probes;
 
@@ -61,7 +61,7 @@ final class SimClient {
         private @Nullable CommandId id;
         private int attempts;
         /** The number of attempts that failed definitely, and so can never take effect. */
-        private int harmless;
+        private int definiteFailures;
 
         Call(
                 long deadline,
@@ -97,7 +97,7 @@ final class SimClient {
         this.oracle = load.oracle(group);
         this.random = world.random();
         this.attemptMicros = 100_000L << random.nextInt(6);
-        this.drawsIds = random.nextBoolean();
+        this.assignsIds = random.nextBoolean();
         this.home = random.nextInt(world.nodes().size());
         world.scheduler().after(random.nextLong(200_000), this::next);
     }
@@ -174,7 +174,7 @@ final class SimClient {
         }
         int attempt = ++call.attempts;
         // Back off, or a slow cluster would spend all its time on abandoned attempts.
-        long patience = Math.min(
+        long timeoutMicros = Math.min(
                 attemptMicros << Math.min(6, attempt - 1),
                 call.deadline - world.scheduler().now());
         if (attempt > 1 && !call.reads()) {
@@ -183,25 +183,25 @@ final class SimClient {
         SimNode node = choose();
         if (node.node() == null || node.still()) {
             // The node is down.
-            call.harmless++;
-            again(call, 10_000 + random.nextLong(100_000));
+            call.definiteFailures++;
+            retryAfter(call, 10_000 + random.nextLong(100_000));
             return;
         }
-        Duration timeout = Duration.ofNanos(1_000 * patience);
+        Duration timeout = Duration.ofNanos(1_000 * timeoutMicros);
         if (call.reads()) {
             read(call, attempt, node, timeout);
         } else {
             write(call, attempt, node, timeout);
         }
         // Retry even if the node crashes and never replies.
-        again(call, 2 * patience + 100_000);
+        retryAfter(call, 2 * timeoutMicros + 100_000);
     }
 
     private void write(Call call, int attempt, SimNode node, Duration timeout) {
         node.call(running -> {
             Group at = running.group(groupName()).in(session);
-            if (drawsIds && call.id == null) {
-                call.id = drawn(at);
+            if (assignsIds && call.id == null) {
+                call.id = newCommandId(at);
             }
             return at.submit(call.command, WriteOptions.of(timeout).withCommandId(call.id))
                     .whenComplete(
@@ -210,7 +210,7 @@ final class SimClient {
     }
 
     /** Returns a new command id, or null if the node awaits admission and would refuse the command anyway. */
-    private static @Nullable CommandId drawn(Group at) {
+    private static @Nullable CommandId newCommandId(Group at) {
         try {
             return at.newCommand();
         } catch (NotReadyException waiting) {
@@ -232,12 +232,12 @@ final class SimClient {
     }
 
     /** Tries again later, unless the call has ended or another attempt is under way by then. */
-    private void again(Call call, long micros) {
+    private void retryAfter(Call call, long micros) {
         int attempt = call.attempts;
         world.scheduler().after(micros, () -> {
             if (open == call && call.attempts == attempt) {
                 home = random.nextInt(world.nodes().size());
-                if (call.reads() || call.id != null || call.harmless == call.attempts) {
+                if (call.reads() || call.id != null || call.definiteFailures == call.attempts) {
                     attempt(call);
                 } else {
                     // Without a command id, a retry could apply the write twice.
@@ -255,7 +255,7 @@ final class SimClient {
         if (result != null) {
             // Late replies are checked too.
             long before = KeyValue.before(result.bytes());
-            Requests.told(call.recorded, before);
+            Requests.succeeded(call.recorded, before);
             oracle.acknowledged(call.serial, result.index(), before);
             load.acknowledged(group, world.scheduler().now());
             writes++;
@@ -264,7 +264,7 @@ final class SimClient {
         }
         MusterException why = known(failure);
         if (why.outcome() == Outcome.DEFINITE) {
-            call.harmless++;
+            call.definiteFailures++;
         }
         world.counts().add("client: answers " + why.code() + " " + why.outcome());
         if (call.id == null) {
@@ -274,7 +274,7 @@ final class SimClient {
             return;
         }
         if (why.retryable()) {
-            again(call, 10_000 + random.nextLong(100_000));
+            retryAfter(call, 10_000 + random.nextLong(100_000));
         } else {
             giveUp(call);
         }
@@ -292,7 +292,7 @@ final class SimClient {
         if (call.reads()) {
             Requests.gaveUp(call.recorded, true); // A read never has an effect.
             finished(call, "client: reads failed");
-        } else if (call.harmless == call.attempts) {
+        } else if (call.definiteFailures == call.attempts) {
             Requests.gaveUp(call.recorded, true);
             oracle.failedForGood(call.serial);
             finished(call, "client: writes failed, DEFINITE");
@@ -309,9 +309,9 @@ final class SimClient {
         }
         if (seen == null) {
             world.counts().add("client: answers " + known(failure).code() + " to a read");
-            again(call, 10_000 + random.nextLong(100_000));
+            retryAfter(call, 10_000 + random.nextLong(100_000));
         } else {
-            Requests.told(call.recorded, seen.value());
+            Requests.succeeded(call.recorded, seen.value());
             judge(call, seen);
             reads++;
             finished(call, "client: reads answered");

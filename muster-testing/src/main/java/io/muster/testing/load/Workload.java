@@ -15,7 +15,7 @@ import java.util.TreeMap;
 public final class Workload {
     private static final long LOOK_BACK = 10_000_000;
     /** Duration of the load between two idle periods, in microseconds. */
-    private static final long SPELL = 1_500_000;
+    private static final long BUSY_MICROS = 1_500_000;
 
     private final SimWorld world;
     private final List<ClientOracle> oracles;
@@ -104,10 +104,10 @@ public final class Workload {
     /** Returns the remaining time of the current idle period. */
     long idle(long now) {
         if (suspended) {
-            return SPELL;
+            return BUSY_MICROS;
         }
-        long at = now % (SPELL + mix.idleMicros);
-        return pauses && at >= SPELL ? SPELL + mix.idleMicros - at : 0;
+        long at = now % (BUSY_MICROS + mix.idleMicros);
+        return pauses && at >= BUSY_MICROS ? BUSY_MICROS + mix.idleMicros - at : 0;
     }
 
     /** Returns whether all calls have completed. */

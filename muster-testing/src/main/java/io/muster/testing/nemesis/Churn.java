@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  * administration call blocks and advances time.
  */
 public final class Churn {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration HALF_PATIENCE = PATIENCE.dividedBy(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration HALF_TIMEOUT = TIMEOUT.dividedBy(2);
     /**
      * The minimum pause between two changes. It exceeds a call's timeout, so that omitting one change does not shift
      * the others.
@@ -32,18 +32,18 @@ public final class Churn {
     private static final long PAUSE_MICROS_MIN = 2_200_000;
 
     private static final long PAUSE_MICROS_SPREAD = 2_000_000;
-    private static final Duration LAST_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration FINAL_TIMEOUT = Duration.ofSeconds(10);
     private static final long LAST_PAUSE_MICROS = 500_000;
     private static final long LATE_MICROS = 2_000_000;
     private static final int LAST_TRIES = 12;
     private static final int REPLACED_ONE_IN = 6;
 
     /** A planned membership change or leadership transfer. */
-    private record Strike(long time, int number, SplittableRandom random) {}
+    private record PlannedFault(long time, int number, SplittableRandom random) {}
 
     private final SimWorld world;
     private final Schedule schedule;
-    private final List<Strike> strikes = new ArrayList<>();
+    private final List<PlannedFault> plannedFaults = new ArrayList<>();
 
     /** Plans all membership changes of a run. */
     public Churn(SimWorld world, Schedule schedule, SplittableRandom random) {
@@ -51,7 +51,7 @@ public final class Churn {
         this.schedule = schedule;
         long time = random.nextLong(PAUSE_MICROS_MIN);
         while (time < Swarm.LONGEST_MICROS) {
-            strikes.add(new Strike(time, schedule.next(), random.split()));
+            plannedFaults.add(new PlannedFault(time, schedule.next(), random.split()));
             time += PAUSE_MICROS_MIN + random.nextLong(PAUSE_MICROS_SPREAD);
         }
     }
@@ -62,7 +62,7 @@ public final class Churn {
      * @param end when to stop, in simulated microseconds
      */
     public void runUntil(long end) {
-        for (Strike strike : strikes) {
+        for (PlannedFault strike : plannedFaults) {
             if (strike.time < end) {
                 world.scheduler().runUntil(strike.time);
                 strike(strike.number, strike.random);
@@ -90,18 +90,18 @@ public final class Churn {
             ask(
                     asked,
                     leader
-                            ? admin -> admin.transfer(MusterNode.DEFAULT_GROUP, successor, PATIENCE)
-                            : admin -> admin.change(changes, PATIENCE));
+                            ? admin -> admin.transfer(MusterNode.DEFAULT_GROUP, successor, TIMEOUT)
+                            : admin -> admin.change(changes, TIMEOUT));
         }
     }
 
     private void replace(SimNode asked, SimNode old, SplittableRandom own) {
         world.counts().add("churn: removals");
-        if (ask(asked, admin -> admin.remove(old.name(), HALF_PATIENCE))) {
+        if (ask(asked, admin -> admin.remove(old.name(), HALF_TIMEOUT))) {
             old.crash(SimDisk.Loss.ALL);
             // A joining node may have requested admission again before it was stopped.
             SimNode other = asked == old ? Nemesis.victim(world, own) : asked;
-            if (ask(other, admin -> admin.remove(old.name(), HALF_PATIENCE))) {
+            if (ask(other, admin -> admin.remove(old.name(), HALF_TIMEOUT))) {
                 renew(old);
             }
         }
@@ -145,70 +145,70 @@ public final class Churn {
     /**
      * Makes all nodes voters again after the faults have ended.
      *
-     * @param core the nodes that were restored after the faults
+     * @param healthyNodes the nodes that were restored after the faults
      * @param suspend stops the load, if promotion does not succeed under load
      * @throws InvariantViolation if no leader is elected within ten election timeouts (L1), or promotion fails (L8)
      */
-    public void settle(List<SimNode> core, Runnable suspend) {
+    public void settle(List<SimNode> healthyNodes, Runnable suspend) {
         long ledBy = world.scheduler().now() + 10 * world.options().electionMicros();
         // Wait for delayed requests, which could undo the promotions.
         world.scheduler().runUntil(world.scheduler().now() + LATE_MICROS);
-        awaitLeaders(core, ledBy);
-        if (promoteAll(core)) {
+        awaitLeaders(healthyNodes, ledBy);
+        if (promoteAll(healthyNodes)) {
             return;
         }
         // A learner that replicates no faster than the write rate catches up only once the load stops.
         world.counts().add("votes that came back only without load");
         suspend.run();
-        if (!promoteAll(core)) {
+        if (!promoteAll(healthyNodes)) {
             throw new InvariantViolation(
-                    "L8", "all nodes are healed and there are no writes, but not all became voters: " + core);
+                    "L8", "all nodes are healed and there are no writes, but not all became voters: " + healthyNodes);
         }
     }
 
-    private boolean promoteAll(List<SimNode> core) {
+    private boolean promoteAll(List<SimNode> healthyNodes) {
         List<MemberChange> all = world.nodes().stream()
                 .map(node -> MemberChange.promote(node.name()))
                 .toList();
         boolean done = false;
         for (int i = 0; i < LAST_TRIES && !done; i++) {
-            for (SimNode node : core) {
-                replaceRemoved(node, core, core.get((i + node.index()) % core.size()));
+            for (SimNode node : healthyNodes) {
+                replaceRemoved(node, healthyNodes, healthyNodes.get((i + node.index()) % healthyNodes.size()));
             }
-            done = ask(core.get(i % core.size()), admin -> admin.change(all, LAST_PATIENCE));
+            done = ask(healthyNodes.get(i % healthyNodes.size()), admin -> admin.change(all, FINAL_TIMEOUT));
             world.scheduler().runUntil(world.scheduler().now() + LAST_PAUSE_MICROS);
         }
         return done;
     }
 
     /** Waits for a leader in each group. Not all nodes can follow it yet, since some are not members. */
-    private void awaitLeaders(List<SimNode> core, long end) {
+    private void awaitLeaders(List<SimNode> healthyNodes, long end) {
         for (int group = 0; group < world.groups().size(); group++) {
-            while (!isLed(core, group)) {
+            while (!isLed(healthyNodes, group)) {
                 if (!world.scheduler().runNext(end)) {
                     throw new InvariantViolation(
-                            "L1", "all nodes are healed, but no majority follows a leader: " + core);
+                            "L1", "all nodes are healed, but no majority follows a leader: " + healthyNodes);
                 }
             }
         }
     }
 
-    private static boolean isLed(List<SimNode> core, int group) {
-        return core.stream().filter(node -> node.leads(group)).anyMatch(leader -> leader.view(group)
+    private static boolean isLed(List<SimNode> healthyNodes, int group) {
+        return healthyNodes.stream().filter(node -> node.leads(group)).anyMatch(leader -> leader.view(group)
                 .status()
                 .membership()
                 .electorate()
-                .decidedBy(voter -> core.stream()
+                .decidedBy(voter -> healthyNodes.stream()
                         .anyMatch(node -> node.key() == voter
                                 && node.running()
                                 && node.view(group).status().leader() == leader.key())));
     }
 
     /** Replaces a node whose removal was not acknowledged, or reached only some groups. */
-    private void replaceRemoved(SimNode node, List<SimNode> core, SimNode other) {
+    private void replaceRemoved(SimNode node, List<SimNode> healthyNodes, SimNode other) {
         int all = world.groups().size();
         long groups = IntStream.range(0, all)
-                .filter(group -> isRemoved(node, core, group))
+                .filter(group -> isRemoved(node, healthyNodes, group))
                 .count();
         boolean believes = IntStream.range(0, all)
                 .anyMatch(group -> node.view(group).status().membershipIndex() > 0);
@@ -217,18 +217,18 @@ public final class Churn {
             node.start();
         } else if (groups > 0 && groups < all) {
             // It may be the only voter of a group in which it remains.
-            if (!ask(other, admin -> admin.remove(node.name(), LAST_PATIENCE))) {
+            if (!ask(other, admin -> admin.remove(node.name(), FINAL_TIMEOUT))) {
                 List<MemberChange> changes = new ArrayList<>(List.of(MemberChange.remove(node.name())));
                 world.nodes().stream()
                         .filter(each -> each != node)
                         .forEach(each -> changes.add(MemberChange.promote(each.name())));
-                ask(other, admin -> admin.change(changes, LAST_PATIENCE));
+                ask(other, admin -> admin.change(changes, FINAL_TIMEOUT));
             }
         }
     }
 
-    private static boolean isRemoved(SimNode node, List<SimNode> core, int group) {
-        Status newest = core.stream()
+    private static boolean isRemoved(SimNode node, List<SimNode> healthyNodes, int group) {
+        Status newest = healthyNodes.stream()
                 .map(each -> each.view(group).status())
                 .max(Comparator.comparingLong(Status::commit))
                 .orElseThrow();

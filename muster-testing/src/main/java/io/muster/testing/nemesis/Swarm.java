@@ -15,14 +15,14 @@ import java.util.SplittableRandom;
  * draws of the others.
  */
 public final class Swarm {
-    private static final long LOOK_MICROS = 20_000;
+    private static final long POLL_MICROS = 20_000;
     /** The delay before a failed node start is retried. */
     private static final long REFUSED_MICROS = 500_000;
     /** Maximum length of the fault phase, which {@link #heal} may end earlier. */
     public static final long LONGEST_MICROS = 20_000_000;
 
     /** A planned fault. */
-    private record Strike(long time, Nemesis nemesis, SplittableRandom random) {}
+    private record PlannedFault(long time, Nemesis nemesis, SplittableRandom random) {}
 
     /** The restart schedule of a node that is down. */
     private static final class Downtime {
@@ -41,14 +41,14 @@ public final class Swarm {
     private final Schedule schedule;
     private final SplittableRandom random;
     private final List<Nemesis> chosen = new ArrayList<>();
-    private final List<Strike> strikes = new ArrayList<>();
+    private final List<PlannedFault> plannedFaults = new ArrayList<>();
     private final long restartMax;
     private final List<Downtime> downtimes = new ArrayList<>();
     private final SplittableRandom end;
     private final List<Integer> givingUp;
     private final int planned;
     // The nodes that must work after the faults have ended.
-    private final List<SimNode> core = new ArrayList<>();
+    private final List<SimNode> healthyNodes = new ArrayList<>();
     private boolean active = true;
 
     /** Chooses and schedules the faults. {@code destroysDisks} allows permanent disk damage. */
@@ -71,7 +71,7 @@ public final class Swarm {
                 new DiskFull(),
                 new Pause(),
                 new Partition(),
-                new BadWeather(random.split()),
+                new UnreliableNetwork(random.split()),
                 new SlowLink(),
                 new Clog(),
                 new Reset(),
@@ -96,23 +96,23 @@ public final class Swarm {
         if (random.nextInt(3) == 0) {
             plan(new ClockJump());
         }
-        strikes.sort(Comparator.comparingLong(Strike::time));
-        strikes.forEach(this::await);
+        plannedFaults.sort(Comparator.comparingLong(PlannedFault::time));
+        plannedFaults.forEach(this::await);
         givingUp = world.nodes().stream().map(node -> schedule.next()).toList();
         planned = schedule.next();
-        look();
+        restartDownNodes();
     }
 
     private void plan(Nemesis nemesis) {
         chosen.add(nemesis);
-        long rhythm = Nemesis.duration(random, 150_000, 10_000_000);
+        long meanInterval = Nemesis.duration(random, 150_000, 10_000_000);
         SplittableRandom own = random.split();
         nemesis.preparation(world, own.split())
                 .ifPresent(harm -> schedule.fire(world, schedule.next(), nemesis.name(), harm));
-        long time = 1 + own.nextLong(2 * rhythm);
+        long time = 1 + own.nextLong(2 * meanInterval);
         while (time < LONGEST_MICROS) {
-            strikes.add(new Strike(time, nemesis, own.split()));
-            time += 1 + own.nextLong(2 * rhythm);
+            plannedFaults.add(new PlannedFault(time, nemesis, own.split()));
+            time += 1 + own.nextLong(2 * meanInterval);
         }
     }
 
@@ -137,7 +137,7 @@ public final class Swarm {
         }
     }
 
-    private void await(Strike strike) {
+    private void await(PlannedFault strike) {
         int number = schedule.next();
         Nemesis nemesis = strike.nemesis;
         world.scheduler().at(strike.time, () -> {
@@ -151,9 +151,9 @@ public final class Swarm {
     }
 
     /** Periodically restarts the nodes that are down, each after its own random delay. */
-    private void look() {
+    private void restartDownNodes() {
         long now = world.scheduler().now();
-        for (SimNode node : active ? world.nodes() : core) {
+        for (SimNode node : active ? world.nodes() : healthyNodes) {
             Downtime down = downtimes.get(node.index());
             if (node.running()) {
                 down.noticed = false;
@@ -169,7 +169,7 @@ public final class Swarm {
                 down.until = now + REFUSED_MICROS;
             }
         }
-        world.scheduler().after(LOOK_MICROS, this::look);
+        world.scheduler().after(POLL_MICROS, this::restartDownNodes);
     }
 
     /** Restarts a node. If a replay omits this restart, the node stays down until the faults end. */
@@ -202,10 +202,10 @@ public final class Swarm {
         List<SimNode> able = new ArrayList<>(world.atlas().intact(rest));
         boolean allNodes = all || world.atlas().misses(rest);
         int wanted = end.nextBoolean() || allNodes ? size : size / 2 + 1 + end.nextInt(size - size / 2);
-        while (core.size() < wanted && !able.isEmpty()) {
-            core.add(able.remove(end.nextInt(able.size())));
+        while (healthyNodes.size() < wanted && !able.isEmpty()) {
+            healthyNodes.add(able.remove(end.nextInt(able.size())));
         }
-        rest.removeAll(core);
+        rest.removeAll(healthyNodes);
         for (SimNode node : rest) {
             boolean dead = end.nextBoolean();
             boolean left = !schedule.fire(world, givingUp.get(node.index()), "given up", () -> giveUp(node, dead));
@@ -213,16 +213,16 @@ public final class Swarm {
                 // This node cannot be repaired, so it must not lead the checked nodes.
                 giveUp(node, dead);
             } else if (left) {
-                core.add(node);
+                healthyNodes.add(node);
             }
         }
-        for (SimNode node : core) {
+        for (SimNode node : healthyNodes) {
             node.disarm();
             node.stallDisk(0);
             node.resume();
             node.start();
         }
-        return core;
+        return healthyNodes;
     }
 
     /**
@@ -231,16 +231,16 @@ public final class Swarm {
      * @return the nodes that must work from now on
      */
     public List<SimNode> leaveSome() {
-        int size = core.size();
+        int size = healthyNodes.size();
         int left = end.nextInt(size - size / 2);
         for (int i = 0; i < left; i++) {
-            SimNode node = core.get(end.nextInt(core.size()));
+            SimNode node = healthyNodes.get(end.nextInt(healthyNodes.size()));
             boolean dead = end.nextBoolean();
             if (schedule.fire(world, givingUp.get(node.index()), "given up", () -> giveUp(node, dead))) {
-                core.remove(node);
+                healthyNodes.remove(node);
             }
         }
-        return core;
+        return healthyNodes;
     }
 
     private void giveUp(SimNode node, boolean dead) {

@@ -26,14 +26,14 @@ import java.util.function.Supplier;
  */
 public final class Tenants {
     private static final String KIND = "ledger";
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration LAST_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FINAL_TIMEOUT = Duration.ofSeconds(10);
     private static final long LAST_PAUSE_MICROS = 500_000;
     private static final int LAST_TRIES = 12;
     private static final long PAUSE_MICROS_SPREAD = 400_000;
 
     /** A planned call. A slow call delays the next one. */
-    private record Strike(long time, int number, SplittableRandom random) {}
+    private record PlannedFault(long time, int number, SplittableRandom random) {}
 
     /** A state machine that lists all written values. */
     public static final class Ledger implements StateMachine<Long, List<Long>> {
@@ -53,11 +53,11 @@ public final class Tenants {
     private static final class Tenant {
         private final String name;
         /** The last value written before a confirmed deletion. A recreated group must hold no value up to this one. */
-        private long gone;
+        private long deletedUpTo;
         /** Whether a group with this name may exist. */
         private boolean exists;
         /** Whether a deletion has begun and may end at any time. */
-        private boolean doomed;
+        private boolean deleting;
 
         private final List<Long> acknowledged = new ArrayList<>();
 
@@ -68,7 +68,7 @@ public final class Tenants {
 
     private final SimWorld world;
     private final Schedule schedule;
-    private final List<Strike> strikes = new ArrayList<>();
+    private final List<PlannedFault> plannedFaults = new ArrayList<>();
     private final List<Tenant> tenants = List.of(new Tenant("ann"), new Tenant("bob"));
     private long value;
 
@@ -79,7 +79,7 @@ public final class Tenants {
         world.kinds(kinds());
         long time = random.nextLong(PAUSE_MICROS_SPREAD);
         while (time < Swarm.LONGEST_MICROS) {
-            strikes.add(new Strike(time, schedule.next(), random.split()));
+            plannedFaults.add(new PlannedFault(time, schedule.next(), random.split()));
             time += random.nextLong(PAUSE_MICROS_SPREAD);
         }
     }
@@ -95,7 +95,7 @@ public final class Tenants {
      * @param end when to stop, in simulated microseconds
      */
     public void runUntil(long end) {
-        for (Strike strike : strikes) {
+        for (PlannedFault strike : plannedFaults) {
             if (Math.max(strike.time, world.scheduler().now()) < end) {
                 world.scheduler().runUntil(strike.time);
                 strike(strike.number, strike.random);
@@ -107,14 +107,14 @@ public final class Tenants {
     private void strike(int number, SplittableRandom own) {
         SimNode node = world.node(own.nextInt(world.nodes().size()));
         Tenant tenant = tenants.get(own.nextInt(tenants.size()));
-        int drawn = own.nextInt(8);
-        String what = drawn == 0 ? "delete" : drawn < 3 ? "create" : "write to";
+        int choice = own.nextInt(8);
+        String what = choice == 0 ? "delete" : choice < 3 ? "create" : "write to";
         if (schedule.fire(
                 world, number, "tenants", () -> world.note(node, "is asked to " + what + " " + tenant.name))) {
             switch (what) {
-                case "delete" -> delete(node, tenant, PATIENCE);
-                case "create" -> create(node, tenant, PATIENCE);
-                default -> write(node, tenant, PATIENCE);
+                case "delete" -> delete(node, tenant, TIMEOUT);
+                case "create" -> create(node, tenant, TIMEOUT);
+                default -> write(node, tenant, TIMEOUT);
             }
         }
     }
@@ -123,19 +123,19 @@ public final class Tenants {
      * Checks that each group can be deleted, recreated, written to and deleted again after the faults have ended, using
      * the given working nodes.
      */
-    public void settle(List<SimNode> core) {
+    public void settle(List<SimNode> healthyNodes) {
         for (Tenant tenant : tenants) {
-            insist(core, "delete", node -> delete(node, tenant, LAST_PATIENCE));
-            insist(core, "create", node -> create(node, tenant, LAST_PATIENCE));
-            insist(core, "write to", node -> write(node, tenant, LAST_PATIENCE));
-            insist(core, "delete", node -> delete(node, tenant, LAST_PATIENCE));
+            insist(healthyNodes, "delete", node -> delete(node, tenant, FINAL_TIMEOUT));
+            insist(healthyNodes, "create", node -> create(node, tenant, FINAL_TIMEOUT));
+            insist(healthyNodes, "write to", node -> write(node, tenant, FINAL_TIMEOUT));
+            insist(healthyNodes, "delete", node -> delete(node, tenant, FINAL_TIMEOUT));
         }
     }
 
-    private void insist(List<SimNode> core, String what, Predicate<SimNode> call) {
+    private void insist(List<SimNode> healthyNodes, String what, Predicate<SimNode> call) {
         boolean done = false;
         for (int i = 0; i < LAST_TRIES && !done; i++) {
-            done = call.test(core.get(i % core.size()));
+            done = call.test(healthyNodes.get(i % healthyNodes.size()));
             world.scheduler().runUntil(world.scheduler().now() + LAST_PAUSE_MICROS);
         }
         if (!done) {
@@ -143,42 +143,42 @@ public final class Tenants {
         }
     }
 
-    private boolean create(SimNode node, Tenant tenant, Duration patience) {
+    private boolean create(SimNode node, Tenant tenant, Duration timeout) {
         tenant.exists = true;
-        return ask(node, "create", running -> running.administration().createGroup(tenant.name, KIND, patience))
+        return ask(node, "create", running -> running.administration().createGroup(tenant.name, KIND, timeout))
                 .isPresent();
     }
 
-    private boolean delete(SimNode node, Tenant tenant, Duration patience) {
+    private boolean delete(SimNode node, Tenant tenant, Duration timeout) {
         tenant.acknowledged.clear();
-        tenant.doomed = true;
+        tenant.deleting = true;
         long before = value;
         boolean done = ask(node, "delete", running -> {
-                    running.administration().deleteGroup(tenant.name, patience);
+                    running.administration().deleteGroup(tenant.name, timeout);
                     return true;
                 })
                 .isPresent();
         if (done) {
-            tenant.gone = before;
+            tenant.deletedUpTo = before;
             tenant.exists = false;
-            tenant.doomed = false;
+            tenant.deleting = false;
         }
         return done;
     }
 
-    private boolean write(SimNode node, Tenant tenant, Duration patience) {
+    private boolean write(SimNode node, Tenant tenant, Duration timeout) {
         long mine = ++value;
         Optional<List<Long>> answer =
-                ask(node, "write to", running -> running.group(tenant.name).<List<Long>>write(mine, patience));
+                ask(node, "write to", running -> running.group(tenant.name).<List<Long>>write(mine, timeout));
         if (answer.isEmpty()) {
             return false;
         }
         List<Long> held = answer.get();
-        if (!tenant.exists || held.stream().anyMatch(each -> each <= tenant.gone)) {
+        if (!tenant.exists || held.stream().anyMatch(each -> each <= tenant.deletedUpTo)) {
             throw new InvariantViolation(
                     "S21",
                     "group " + tenant.name + " on " + node.name() + " answers with " + held
-                            + ", but the group with the values up to " + tenant.gone + " was deleted"
+                            + ", but the group with the values up to " + tenant.deletedUpTo + " was deleted"
                             + (tenant.exists ? "" : " and none created since"));
         }
         if (!held.containsAll(tenant.acknowledged)) {
@@ -187,7 +187,7 @@ public final class Tenants {
                     "group " + tenant.name + " on " + node.name() + " answers with " + held + ", but had acknowledged "
                             + tenant.acknowledged);
         }
-        if (!tenant.doomed) {
+        if (!tenant.deleting) {
             tenant.acknowledged.add(mine);
         }
         return true;

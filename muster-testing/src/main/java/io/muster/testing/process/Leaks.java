@@ -16,31 +16,31 @@ final class Leaks {
     /** Allowance for resources that a runtime creates lazily, some of them per processor. */
     static final int MORE = 16 + 2 * Runtime.getRuntime().availableProcessors();
 
-    private final Map<NodeProcess, Holdings> before = new LinkedHashMap<>();
-    private final boolean told;
+    private final Map<NodeProcess, ResourceUsage> before = new LinkedHashMap<>();
+    private final boolean isSupported;
     private final Duration patience;
 
     /** Records the baseline of ready nodes. {@code patience} is the timeout of the final check. */
     Leaks(List<NodeProcess> nodes, Duration patience) {
         this.patience = patience;
-        nodes.forEach(node -> node.holdings().ifPresent(now -> before.put(node, now)));
-        told = before.size() == nodes.size();
+        nodes.forEach(node -> node.resourceUsage().ifPresent(now -> before.put(node, now)));
+        isSupported = before.size() == nodes.size();
     }
 
     /** Returns whether the operating system reports resource counts. */
-    boolean told() {
-        return told;
+    boolean isSupported() {
+        return isSupported;
     }
 
     /** Waits until each node's thread and descriptor counts are back near their baseline, and fails on a timeout. */
     void demandNone() {
         before.forEach((node, first) -> {
-            Holdings most = first.plus(MORE);
+            ResourceUsage most = first.plus(MORE);
             Await.until(
                     () -> "node " + node.id() + " releases its resources: " + first + " when it was ready, "
-                            + node.holdings().map(Holdings::toString).orElse("nothing") + " at the end",
+                            + node.resourceUsage().map(ResourceUsage::toString).orElse("nothing") + " at the end",
                     patience,
-                    () -> node.holdings().filter(now -> now.within(most)).isPresent());
+                    () -> node.resourceUsage().filter(now -> now.within(most)).isPresent());
         });
     }
 }

@@ -278,8 +278,8 @@ public final class NodeProcess {
     }
 
     /** Returns the process's resource counts, or empty if they are unavailable. */
-    Optional<Holdings> holdings() {
-        return alive() ? Holdings.of(process().pid(), httpPort) : Optional.empty();
+    Optional<ResourceUsage> resourceUsage() {
+        return alive() ? ResourceUsage.of(process().pid(), httpPort) : Optional.empty();
     }
 
     /**

@@ -251,7 +251,7 @@ public final class Run implements AutoCloseable {
         } catch (AssertionError | RuntimeException e) {
             throw failure("", e);
         }
-        if (!leaks.told()) {
+        if (!leaks.isSupported()) {
             skip("leak check", "this system does not report the resources of a process");
         }
         if (readPath().isEmpty()) {

@@ -146,12 +146,12 @@ final class Pump {
     private void write() {
         try {
             OutputStream out = target.getOutputStream();
-            for (byte[] piece = next(); piece != null; piece = next()) {
-                if (piece.length == 0) {
+            for (byte[] chunk = next(); chunk != null; chunk = next()) {
+                if (chunk.length == 0) {
                     connection.reset();
                     return;
                 }
-                out.write(piece);
+                out.write(chunk);
             }
             finish();
         } catch (IOException | InterruptedException gone) {
@@ -189,7 +189,7 @@ final class Pump {
                 }
                 long wait = flows && head != null ? waitNanos(shape, head) : Long.MAX_VALUE;
                 if (wait <= 0 && head != null) {
-                    return piece(shape, head);
+                    return chunk(shape, head);
                 }
                 long unused = link.changed.awaitNanos(wait);
             }
@@ -214,13 +214,13 @@ final class Pump {
         }
     }
 
-    private byte[] piece(Shape shape, Chunk head) {
-        int count = link.beforeCut(shape.piece(head.left()));
+    private byte[] chunk(Shape shape, Chunk head) {
+        int count = link.beforeCut(shape.chunk(head.left()));
         if (count == 0) {
             link.cut();
             return new byte[0];
         }
-        byte[] piece = Arrays.copyOfRange(head.bytes, head.from, head.from + count);
+        byte[] chunk = Arrays.copyOfRange(head.bytes, head.from, head.from + count);
         head.from += count;
         queued -= count;
         if (head.left() == 0) {
@@ -229,6 +229,6 @@ final class Pump {
         lineFreeAt = System.nanoTime() + shape.busyNanos(count);
         link.passed(count);
         link.changed.signalAll();
-        return piece;
+        return chunk;
     }
 }

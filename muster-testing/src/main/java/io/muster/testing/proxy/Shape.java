@@ -51,7 +51,7 @@ record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) 
     }
 
     /** Returns a chunk size that lets a throttled link send steadily instead of in bursts. */
-    int piece(int bytes) {
+    int chunk(int bytes) {
         if (bytesPerSecond == 0) {
             return bytes;
         }

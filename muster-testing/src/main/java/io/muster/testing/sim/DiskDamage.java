@@ -64,8 +64,8 @@ public final class DiskDamage {
         counts.add("disk: writes misdirected");
         SimFile from = demand(write.file);
         byte[] bytes = from.stored(write.position, write.bytes);
-        from.rot(write.position, new byte[write.bytes]);
-        demand(file).rot(position, bytes);
+        from.corrupt(write.position, new byte[write.bytes]);
+        demand(file).corrupt(position, bytes);
     }
 
     /** Chooses a log position for {@link #misplace} that avoids the last fsynced batch. Empty if none was found. */
@@ -91,11 +91,11 @@ public final class DiskDamage {
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();
         for (String name : segments()) {
-            List<SimFile.Landed> landed = demand(name).landed();
-            List<SimFile.Landed> newest = landed.stream()
+            List<SimFile.SyncedWrite> syncedWrites = demand(name).syncedWrites();
+            List<SimFile.SyncedWrite> newest = syncedWrites.stream()
                     .filter(write -> write.epoch() >= disk.epoch())
                     .toList();
-            for (SimFile.Landed write : landed) {
+            for (SimFile.SyncedWrite write : syncedWrites) {
                 // In a reused segment, the last batch may overlap older writes.
                 if (newest.stream().noneMatch(each -> each.overlaps(write.position(), write.bytes()))) {
                     places.add(new Place(name, write.position(), write.bytes()));

@@ -18,7 +18,7 @@ final class SimFile {
     private record Pending(int position, byte[] bytes) {}
 
     /** A durable write: its offset, its length and the number of its fsync. */
-    record Landed(int position, int bytes, long epoch) {
+    record SyncedWrite(int position, int bytes, long epoch) {
         boolean overlaps(int from, int length) {
             return position < from + length && from < position + bytes;
         }
@@ -27,7 +27,7 @@ final class SimFile {
     private byte[] cache;
     private byte[] stored;
     private final List<Pending> pending = new ArrayList<>();
-    private final List<Landed> landed = new ArrayList<>();
+    private final List<SyncedWrite> syncedWrites = new ArrayList<>();
     private final BitSet unreadable = new BitSet();
     // The size at the last fsync. A crash may lose anything beyond it.
     private int forcedSize;
@@ -97,7 +97,7 @@ final class SimFile {
     void force(long epoch) {
         for (Pending each : pending) {
             System.arraycopy(each.bytes, 0, stored, each.position, each.bytes.length);
-            landed.add(new Landed(each.position, each.bytes.length, epoch));
+            syncedWrites.add(new SyncedWrite(each.position, each.bytes.length, epoch));
         }
         pending.clear();
         forcedSize = cache.length;
@@ -156,8 +156,8 @@ final class SimFile {
     }
 
     /** Returns the fsynced writes in order. */
-    List<Landed> landed() {
-        return landed;
+    List<SyncedWrite> syncedWrites() {
+        return syncedWrites;
     }
 
     /** Returns whether a range overlaps neither a pending write nor one fsynced since the epoch. */
@@ -165,13 +165,13 @@ final class SimFile {
         return pending.stream()
                         .noneMatch(each ->
                                 each.position < position + bytes && position < each.position + each.bytes.length)
-                && landed.stream().noneMatch(each -> each.epoch >= epoch && each.overlaps(position, bytes));
+                && syncedWrites.stream().noneMatch(each -> each.epoch >= epoch && each.overlaps(position, bytes));
     }
 
     /** Flips a stored bit, and the cached one unless a pending write covers it. */
     void flip(int position, int bit) {
         byte[] flipped = {(byte) (stored[position] ^ 1 << bit)};
-        rot(position, flipped);
+        corrupt(position, flipped);
     }
 
     void makeUnreadable(int position) {
@@ -184,7 +184,7 @@ final class SimFile {
     }
 
     /** Silently corrupts the durable content and its cached copy. */
-    void rot(int position, byte[] bytes) {
+    void corrupt(int position, byte[] bytes) {
         for (int i = 0; i < bytes.length; i++) {
             int at = position + i;
             stored[at] = bytes[i];

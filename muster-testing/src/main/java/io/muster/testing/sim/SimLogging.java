@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * printed, because a randomized run has thousands of elections. Real nodes in the same process log as usual.
  */
 final class SimLogging {
-    private static final ThreadLocal<@Nullable SimNode> SPEAKER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable SimNode> CURRENT_NODE = new ThreadLocal<>();
     private static final ThreadLocal<Boolean> PRINT_NEXT = ThreadLocal.withInitial(() -> false);
     // Strong references: a logger that is garbage collected loses its filter.
     private static final List<Logger> LOGGERS = List.of(
@@ -32,7 +32,7 @@ final class SimLogging {
     private SimLogging() {}
 
     private static boolean elsewhere(LogRecord line) {
-        SimNode speaker = SPEAKER.get();
+        SimNode speaker = CURRENT_NODE.get();
         if (speaker != null) {
             speaker.note(line.getLevel() + " " + line.getMessage());
         }
@@ -47,7 +47,7 @@ final class SimLogging {
     }
 
     /** Attributes this thread's log output to a simulated node, or to none if null. */
-    static void speaking(@Nullable SimNode node) {
-        SPEAKER.set(node);
+    static void logAs(@Nullable SimNode node) {
+        CURRENT_NODE.set(node);
     }
 }

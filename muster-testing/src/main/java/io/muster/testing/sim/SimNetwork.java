@@ -62,7 +62,7 @@ public final class SimNetwork {
     private final SimScheduler scheduler;
     private final SplittableRandom random;
     private final Counts counts;
-    private final LinkNotes notes;
+    private final LinkTrace notes;
     private final SimLink[][] links;
     private final Pair[][][] pairs;
     private final List<Station> stations = new ArrayList<>();
@@ -75,7 +75,7 @@ public final class SimNetwork {
         this.scheduler = scheduler;
         this.random = random;
         this.counts = counts;
-        notes = new LinkNotes(scheduler, trace, nodes);
+        notes = new LinkTrace(scheduler, trace, nodes);
         links = new SimLink[nodes][nodes];
         pairs = new Pair[LANES][nodes][nodes];
         for (int a = 0; a < nodes; a++) {

@@ -32,9 +32,9 @@ public final class SimNode {
     private boolean starting;
     private boolean stopping;
     private @Nullable SimRun run;
-    private final Trap trap;
+    private final PlannedCrash plannedCrash;
     private final Slowness slowness;
-    private String trouble = "";
+    private String lastDiskError = "";
 
     SimNode(SimWorld world, int index, SimState.Factory states) {
         this.world = world;
@@ -44,7 +44,7 @@ public final class SimNode {
         this.random = world.random();
         this.disk = new SimDisk(world.random(), world.counts(), this::pass);
         this.clock = new SimClock(world.scheduler());
-        this.trap = new Trap(world.random());
+        this.plannedCrash = new PlannedCrash(world.random());
         this.slowness = new Slowness(world.random(), world.counts());
         world.groups().forEach(this::join);
     }
@@ -119,11 +119,11 @@ public final class SimNode {
 
     /** Returns the last disk error that prevented a start or ended the log thread, or an empty string. */
     public String trouble() {
-        return trouble;
+        return lastDiskError;
     }
 
     void trouble(String what, String found) {
-        trouble = found;
+        lastDiskError = found;
         note(what + " failed: " + found);
     }
 
@@ -196,12 +196,12 @@ public final class SimNode {
      * @param loss the effect on unsynced writes
      */
     public void crashAt(Failpoint place, int passes, SimDisk.Loss loss) {
-        trap.set(place, passes, loss);
+        plannedCrash.set(place, passes, loss);
     }
 
     /** Cancels planned crashes, disk faults and added latency. */
     public void disarm() {
-        trap.clear();
+        plannedCrash.clear();
         disk.repair();
         slowness.end();
     }
@@ -209,7 +209,7 @@ public final class SimNode {
     /** Counts a pass through a failpoint, and crashes if it is armed. */
     void pass(Failpoint place) {
         world.hit(place);
-        if (trap.springs(place)) {
+        if (plannedCrash.triggers(place)) {
             world.counts().add(place.crashes());
             throw new SimCrash(place.label());
         }
@@ -228,7 +228,7 @@ public final class SimNode {
         count(loss == SimDisk.Loss.NONE ? "crashes of the process" : "crashes by power loss");
         if (leads()) {
             count("crashes of a leader");
-            count(replicas.get(0).rests() ? "silence: crashes of a leader" : "crashes of a speaking leader");
+            count(replicas.get(0).isQuiescent() ? "silence: crashes of a leader" : "crashes of a speaking leader");
         }
         end();
         disk.stop(loss);
@@ -259,7 +259,7 @@ public final class SimNode {
         if (now != null && log != null) {
             crashAt(Failpoint.FORCE_BATCH, 0, loss);
             enter(now, log::turnNow);
-            trap.clear();
+            plannedCrash.clear();
         }
         if (run == now) {
             crash(loss);
@@ -276,9 +276,9 @@ public final class SimNode {
             return;
         }
         starting = true;
-        int born = ++incarnation;
+        int expected = ++incarnation;
         world.scheduler().after(1_000 + random.nextInt(10_000), () -> {
-            if (born == incarnation) {
+            if (expected == incarnation) {
                 boot();
             }
         });
@@ -325,9 +325,9 @@ public final class SimNode {
         RunningNode node = now == null ? null : now.running();
         if (node != null) {
             stopping = true;
-            world.speaking(this);
+            world.logAs(this);
             node.close();
-            world.speaking(null);
+            world.logAs(null);
             // Keep the process alive briefly, so that the last replies reach their callers.
             long linger = 10 * world.options().pace().handover();
             SimTask caller = SimTask.current();
@@ -381,17 +381,17 @@ public final class SimNode {
         if (!isCurrent(expected)) {
             return;
         }
-        world.speaking(this);
+        world.logAs(this);
         try {
             action.run();
         } catch (SimCrash crash) {
             if (isCurrent(expected)) {
                 note(String.valueOf(crash.getMessage()));
                 starting = true;
-                crash(trap.loss());
+                crash(plannedCrash.loss());
             }
         } finally {
-            world.speaking(null);
+            world.logAs(null);
         }
     }
 

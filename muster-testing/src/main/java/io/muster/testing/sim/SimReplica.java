@@ -120,11 +120,11 @@ final class SimReplica extends AbstractNodeView {
                 journal.issue(write);
             }
         }
-        boolean rested = rests();
+        boolean wasQuiescent = isQuiescent();
         before = status;
         status = next;
-        if (rested != rests() && status.role() == Role.LEADER) {
-            node.count(rested ? "silence: ended" : "silence: begun");
+        if (wasQuiescent != isQuiescent() && status.role() == Role.LEADER) {
+            node.count(wasQuiescent ? "silence: ended" : "silence: begun");
         }
         group.checkers().stepped(this);
         node.world().trace().step(node.scheduler().now(), node.index(), input, status);
@@ -136,7 +136,7 @@ final class SimReplica extends AbstractNodeView {
     }
 
     /** Returns whether the replica is quiescent, which its status shows as a quorum contact in the future. */
-    boolean rests() {
+    boolean isQuiescent() {
         return status.quorumContact() > tick;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimScheduler implements InstantSource {
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
-    private final Agenda events = new Agenda();
+    private final EventQueue events = new EventQueue();
     private final SplittableRandom random;
     private long now;
     private long end = Long.MAX_VALUE;

@@ -51,7 +51,7 @@ final class SimTask extends Thread {
         awaitTurn();
         try {
             if (!killed) {
-                node.world().speaking(node);
+                node.world().logAs(node);
                 body.run();
             }
         } catch (SimCrash e) {

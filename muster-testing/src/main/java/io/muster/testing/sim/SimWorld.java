@@ -234,7 +234,7 @@ public final class SimWorld {
         }
     }
 
-    void speaking(@Nullable SimNode node) {
-        SimLogging.speaking(node);
+    void logAs(@Nullable SimNode node) {
+        SimLogging.logAs(node);
     }
 }

@@ -209,7 +209,7 @@ class MembershipCheckersTest {
         Checkers none = new Checkers(List.of());
         Actor lost = new Actor(none, 1, 3);
         Actor other = new Actor(none, 2, 3).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 4);
-        LossMadeGood good = new LossMadeGood(List.of(List.of(lost, other)));
+        VotesRestored good = new VotesRestored(List.of(List.of(lost, other)));
         assertFalse(good.reached());
         other.goesBy(OLD, 5).is(Role.FOLLOWER, 1, 2, 5);
         assertTrue(good.reached());

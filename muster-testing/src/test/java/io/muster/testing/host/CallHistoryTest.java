@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that contradictions between callers, replicas and the log are detected, and that correct histories pass. */
 class CallHistoryTest {
-    private final GroupWitness group = new GroupWitness("default");
+    private final ReplicaComparison group = new ReplicaComparison("default");
     private final CallHistory history = new CallHistory(group);
     private long sequence;
 
@@ -27,7 +27,7 @@ class CallHistoryTest {
                 before,
                 index,
                 0,
-                new GroupWitness.Step(
+                new ReplicaComparison.Step(
                         incarnation,
                         "Ledger.add(int)",
                         bytes(command),
@@ -191,7 +191,7 @@ class CallHistoryTest {
                         2,
                         3,
                         0,
-                        new GroupWitness.Step(
+                        new ReplicaComparison.Step(
                                 "n1", "Ledger.add(int)", bytes(1), new CommandId(7, 2), bytes(11), new TreeMap<>())));
     }
 }

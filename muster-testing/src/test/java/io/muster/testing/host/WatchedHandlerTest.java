@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class WatchedHandlerTest {
-    private final GroupWitness witness = new GroupWitness("default");
+    private final ReplicaComparison comparison = new ReplicaComparison("default");
 
     /** A state machine whose state is the single byte that it loaded from a snapshot. */
     private static final class Stock implements CommandHandler {
@@ -48,19 +48,22 @@ class WatchedHandlerTest {
     private void load(long position, int level) throws IOException {
         byte[] snapshot =
                 ByteBuffer.allocate(9).putLong(position).put((byte) level).array();
-        new WatchedHandler(new Stock(), "n2", witness, new SimScheduler(new SplittableRandom(1)))
+        new WatchedHandler(new Stock(), "n2", comparison, new SimScheduler(new SplittableRandom(1)))
                 .load(new ByteArrayInputStream(snapshot));
     }
 
     @Test
     void aWronglyRestoredSnapshotIsDetectedWithoutALaterWrite() throws IOException {
         SortedMap<String, Long> computed = new TreeMap<>(Map.of("stock", 5L));
-        witness.applied(
-                0, 3, 0, new GroupWitness.Step("n1", "add", new byte[0], new CommandId(1, 1), new byte[0], computed));
+        comparison.applied(
+                0,
+                3,
+                0,
+                new ReplicaComparison.Step("n1", "add", new byte[0], new CommandId(1, 1), new byte[0], computed));
         load(3, 5);
-        assertNull(witness.found());
+        assertNull(comparison.found());
         load(3, 4);
-        String found = String.valueOf(witness.found());
+        String found = String.valueOf(comparison.found());
         assertTrue(found.contains("bean stock that n2 restored"), found);
     }
 }

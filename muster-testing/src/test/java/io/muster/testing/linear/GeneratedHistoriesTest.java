@@ -24,26 +24,26 @@ import org.jspecify.annotations.Nullable;
 /** Property tests on histories that jqwik generates and shrinks. */
 class GeneratedHistoriesTest {
     /** A legal history and a seed for mutating it. */
-    record Drawn(Kind kind, List<Operation> operations, long chance) {}
+    record Generated(Kind kind, List<Operation> operations, long chance) {}
 
     @Provide
-    Arbitrary<Drawn> histories() {
+    Arbitrary<Generated> histories() {
         return drawn(150, Arbitraries.of(0, 2, 10));
     }
 
     /** Generates histories of moderate length, because rejecting a history requires a complete search. */
     @Provide
-    Arbitrary<Drawn> middlingHistories() {
+    Arbitrary<Generated> middlingHistories() {
         return drawn(100, Arbitraries.of(0, 2, 10));
     }
 
     /** Generates histories that are short enough to check by brute force. */
     @Provide
-    Arbitrary<Drawn> shortHistories() {
+    Arbitrary<Generated> shortHistories() {
         return drawn(6, Arbitraries.integers().between(0, 30));
     }
 
-    private static Arbitrary<Drawn> drawn(int countMax, Arbitrary<Integer> unknownPercent) {
+    private static Arbitrary<Generated> drawn(int countMax, Arbitrary<Integer> unknownPercent) {
         Arbitrary<Long> chance = Arbitraries.randomValue(Random::nextLong);
         Arbitrary<List<Long>> operations =
                 chance.list().ofMinSize(2).ofMaxSize(countMax).withSizeDistribution(RandomDistribution.uniform());
@@ -56,7 +56,7 @@ class GeneratedHistoriesTest {
                 .as((kind, seeds, unknown, overlap, spoiling) -> {
                     List<SplittableRandom> chances =
                             seeds.stream().map(SplittableRandom::new).toList();
-                    return new Drawn(kind, Histories.legal(kind, chances, unknown, overlap), spoiling);
+                    return new Generated(kind, Histories.legal(kind, chances, unknown, overlap), spoiling);
                 });
     }
 
@@ -69,7 +69,7 @@ class GeneratedHistoriesTest {
     }
 
     @Property(tries = 1_200, seed = "1")
-    void legalHistoriesAreAccepted(@ForAll("histories") Drawn legal) {
+    void legalHistoriesAreAccepted(@ForAll("histories") Generated legal) {
         Verdict verdict = judge(legal.kind, legal.operations);
         assertInstanceOf(Verdict.Linearizable.class, verdict, () -> shown(legal.operations, verdict));
     }
@@ -77,7 +77,7 @@ class GeneratedHistoriesTest {
     @Property(tries = 600, seed = "2")
     @Tag("deep")
     @StatisticsReport(onFailureOnly = true)
-    void illegalHistoriesAreRefused(@ForAll("middlingHistories") Drawn legal) {
+    void illegalHistoriesAreRefused(@ForAll("middlingHistories") Generated legal) {
         for (Mutation mutation : Mutation.values()) {
             List<Operation> mutated = mutation.apply(legal.kind, legal.operations, new SplittableRandom(legal.chance));
             if (mutated != null) {
@@ -111,7 +111,7 @@ class GeneratedHistoriesTest {
 
     @Property(tries = 6_000, seed = "3")
     @StatisticsReport(onFailureOnly = true)
-    void everyVerdictMatchesABruteForceCheck(@ForAll("shortHistories") Drawn legal) {
+    void everyVerdictMatchesABruteForceCheck(@ForAll("shortHistories") Generated legal) {
         SplittableRandom random = new SplittableRandom(legal.chance);
         List<Operation> operations = new ArrayList<>(legal.operations);
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -175,7 +175,7 @@ class GeneratedHistoriesTest {
     }
 
     @Property(tries = 100, seed = "4")
-    void aHistoryGetsTheSameVerdictAfterATextRoundTrip(@ForAll("histories") Drawn legal) {
+    void aHistoryGetsTheSameVerdictAfterATextRoundTrip(@ForAll("histories") Generated legal) {
         assertEquals(
                 legal.operations,
                 History.parse(new History(legal.operations).toString()).operations());

@@ -34,22 +34,22 @@ class BrokenSystemTest {
     /** An injected bug, with the minimum number of seeds that must detect it. */
     enum Fault {
         /** No fault, so every seed must pass. */
-        NONE(0, PlainClient.Vice.NONE),
+        NONE(0, PlainClient.Bug.NONE),
         /** A linearizable read is answered from the local, possibly stale state. */
-        LOCAL_READS(10, PlainClient.Vice.READS_LOCALLY),
+        LOCAL_READS(10, PlainClient.Bug.READS_LOCALLY),
         /** Every fortieth write is acknowledged and forgotten. */
-        LOST_WRITES(10, PlainClient.Vice.NONE),
+        LOST_WRITES(10, PlainClient.Bug.NONE),
         /** A retried write is applied a second time. */
-        DOUBLE_APPLY(6, PlainClient.Vice.REPEATS_UNDER_ANOTHER_ID),
+        DOUBLE_APPLY(6, PlainClient.Bug.REPEATS_UNDER_ANOTHER_ID),
         /** A write without an answer is reported as a definite failure. */
-        FALSE_FAILURES(6, PlainClient.Vice.CLAIMS_FAILURE);
+        FALSE_FAILURES(6, PlainClient.Bug.CLAIMS_FAILURE);
 
         private final int noticed;
-        private final PlainClient.Vice vice;
+        private final PlainClient.Bug bug;
 
-        Fault(int noticed, PlainClient.Vice vice) {
+        Fault(int noticed, PlainClient.Bug bug) {
             this.noticed = noticed;
-            this.vice = vice;
+            this.bug = bug;
         }
     }
 
@@ -101,7 +101,7 @@ class BrokenSystemTest {
         Recorder recorder = new Recorder(world.scheduler()::now);
         List<PlainClient> clients = new ArrayList<>();
         for (int number = 1; number <= 4; number++) {
-            clients.add(new PlainClient(world, recorder, number, fault.vice));
+            clients.add(new PlainClient(world, recorder, number, fault.bug));
         }
         Swarm swarm = new Swarm(world, Schedule.whole(), true);
         pass(world, 12_000_000);

@@ -24,7 +24,7 @@ final class PlainClient {
     private static final Duration TIMEOUT = Duration.ofMillis(400);
 
     /** A deliberate bug in the client. */
-    enum Vice {
+    enum Bug {
         /** The client is correct. */
         NONE,
         /** The client reads the local, possibly stale state of a node. */
@@ -38,7 +38,7 @@ final class PlainClient {
     private final SimWorld world;
     private final Recorder recorder;
     private final int number;
-    private final Vice vice;
+    private final Bug bug;
     private final int attemptsMax;
     private final SplittableRandom random;
     private long serial;
@@ -46,13 +46,13 @@ final class PlainClient {
     /** The number of calls so far, used to ignore late replies to earlier calls. */
     private long calls;
 
-    PlainClient(SimWorld world, Recorder recorder, int number, Vice vice) {
+    PlainClient(SimWorld world, Recorder recorder, int number, Bug bug) {
         this.world = world;
         this.recorder = recorder;
         this.number = number;
-        this.vice = vice;
+        this.bug = bug;
         // A correct client retries for a long time, so that few outcomes are unknown.
-        this.attemptsMax = vice == Vice.CLAIMS_FAILURE ? 2 : 30;
+        this.attemptsMax = bug == Bug.CLAIMS_FAILURE ? 2 : 30;
         this.random = world.random();
         world.scheduler().after(1 + random.nextLong(ATTEMPT), this::next);
     }
@@ -73,7 +73,7 @@ final class PlainClient {
         attempt(call, 0, KeyValue.command(true, key, value, 0), null, recorded);
         world.scheduler().after(ATTEMPT * attemptsMax, () -> {
             if (call == calls) {
-                Requests.gaveUp(recorded, vice == Vice.CLAIMS_FAILURE);
+                Requests.gaveUp(recorded, bug == Bug.CLAIMS_FAILURE);
                 done(call);
             }
         });
@@ -94,7 +94,7 @@ final class PlainClient {
             return;
         }
         SimNode node = anyNode();
-        CommandId drawn = known != null && vice != Vice.REPEATS_UNDER_ANOTHER_ID
+        CommandId drawn = known != null && bug != Bug.REPEATS_UNDER_ANOTHER_ID
                 ? known
                 : node.call(running -> running.group(MusterNode.DEFAULT_GROUP).newCommand());
         if (drawn != null) {
@@ -103,7 +103,7 @@ final class PlainClient {
                 return group.submit(command, WriteOptions.of(TIMEOUT).withCommandId(drawn))
                         .whenComplete((result, failure) -> node.guarded(() -> {
                             if (result != null && call == calls) {
-                                Requests.told(recorded, KeyValue.before(result.bytes()));
+                                Requests.succeeded(recorded, KeyValue.before(result.bytes()));
                                 done(call);
                             }
                         }));
@@ -118,8 +118,8 @@ final class PlainClient {
         if (state == null) {
             recorded.failed();
             done(call);
-        } else if (vice == Vice.READS_LOCALLY) {
-            Requests.told(recorded, state.value(key));
+        } else if (bug == Bug.READS_LOCALLY) {
+            Requests.succeeded(recorded, state.value(key));
             done(call);
         } else {
             node.call(running -> running.group(MusterNode.DEFAULT_GROUP)
@@ -141,7 +141,7 @@ final class PlainClient {
         if (value == null) {
             recorded.failed();
         } else {
-            Requests.told(recorded, value);
+            Requests.succeeded(recorded, value);
         }
         done(call);
     }

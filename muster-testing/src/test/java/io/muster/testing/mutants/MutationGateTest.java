@@ -204,7 +204,8 @@ class MutationGateTest {
     private static String hunt(Mutant mutant, List<String> where, ClassLoader tests) throws Exception {
         MutantLoader loader = MutantLoader.of(mutant, tests);
         Thread.currentThread().setContextClassLoader(loader);
-        Object hunt = loader.loadClass(Hunt.class.getName()).getConstructor().newInstance();
+        Object hunt =
+                loader.loadClass(MutantRunner.class.getName()).getConstructor().newInstance();
         @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> run = (Function<List<String>, String>) hunt;
         return run.apply(where);

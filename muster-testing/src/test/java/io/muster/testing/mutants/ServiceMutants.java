@@ -73,7 +73,7 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
                 LIMIT,
                 () -> {
                     Thread.currentThread().setContextClassLoader(loader);
-                    Object hunt = loader.loadClass(Hunt.class.getName())
+                    Object hunt = loader.loadClass(MutantRunner.class.getName())
                             .getConstructor()
                             .newInstance();
                     @SuppressWarnings("unchecked") // both loaders share the interfaces of the platform

@@ -10,7 +10,7 @@ class ShapeTest {
     @Test
     void theDefaultShapeNeitherDelaysNorThrottles() {
         assertEquals(7, Shape.PASS.due(7, 0.5));
-        assertEquals(1_000, Shape.PASS.piece(1_000));
+        assertEquals(1_000, Shape.PASS.chunk(1_000));
         assertEquals(0, Shape.PASS.busyNanos(1_000));
     }
 
@@ -24,10 +24,10 @@ class ShapeTest {
     @Test
     void aThrottledLinkSendsSmallChunksAtItsRate() {
         Shape narrow = Shape.PASS.throttled(2_000);
-        assertEquals(100, narrow.piece(16_384), "a twentieth of a second at once");
-        assertEquals(50, narrow.piece(50));
+        assertEquals(100, narrow.chunk(16_384), "a twentieth of a second at once");
+        assertEquals(50, narrow.chunk(50));
         assertEquals(50_000_000, narrow.busyNanos(100));
-        assertEquals(1, Shape.PASS.throttled(1).piece(10), "at least one byte, or nothing would ever arrive");
+        assertEquals(1, Shape.PASS.throttled(1).chunk(10), "at least one byte, or nothing would ever arrive");
     }
 
     @Test

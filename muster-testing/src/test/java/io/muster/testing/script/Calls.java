@@ -41,7 +41,7 @@ final class Calls {
     private Call add(String name, ScriptNode at, List<Call> to) {
         Call call = new Call(name, at);
         if (byName.put(name, call) != null) {
-            throw new Mistake("'" + name + "' was used before; every proposal and read needs a unique name");
+            throw new CommandException("'" + name + "' was used before; every proposal and read needs a unique name");
         }
         to.add(call);
         return call;
@@ -50,7 +50,7 @@ final class Calls {
     void propose(ScriptNode node, String name, int size) {
         add(name, node, proposals);
         node.step(new Input.Proposed(
-                List.of(new Proposal(proposals.size() - 1L, EntryKind.COMMAND, Speech.payload(name, size)))));
+                List.of(new Proposal(proposals.size() - 1L, EntryKind.COMMAND, ScriptFormat.payload(name, size)))));
     }
 
     void read(ScriptNode node, String name, boolean byLease) {
@@ -67,7 +67,7 @@ final class Calls {
     void accepted(ScriptNode node, Effect.Accepted accepted) {
         Call call = proposals.get((int) accepted.token());
         call.place = accepted.id();
-        world.line(node.name() + " takes " + call.name + " as " + Speech.id(accepted.id()));
+        world.line(node.name() + " takes " + call.name + " as " + ScriptFormat.id(accepted.id()));
     }
 
     void refused(ScriptNode node, Effect.RefuseProposal refused) {
@@ -80,7 +80,7 @@ final class Calls {
 
     private void refuse(ScriptNode node, Call call, Refusal refusal) {
         call.outcome = "refused";
-        world.highlight(node.name() + " refuses " + call.name + ": " + Speech.refusal(refusal));
+        world.highlight(node.name() + " refuses " + call.name + ": " + ScriptFormat.refusal(refusal));
     }
 
     void confirmed(ScriptNode node, Effect.AnswerRead answer) {
@@ -118,7 +118,7 @@ final class Calls {
     String outcome(String name) {
         Call call = byName.get(name);
         if (call == null) {
-            throw new Mistake("no proposal or read is named '" + name + "'");
+            throw new CommandException("no proposal or read is named '" + name + "'");
         }
         return call.outcome;
     }

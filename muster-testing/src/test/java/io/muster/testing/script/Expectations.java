@@ -22,8 +22,8 @@ final class Expectations {
         facts.put("running", String.valueOf(node.running()));
         facts.put("role", status.role().name().toLowerCase(Locale.ROOT));
         facts.put("term", String.valueOf(status.term()));
-        facts.put("leader", Speech.node(status.leader()));
-        facts.put("vote", Speech.node(node.disk().issued().state().votedFor()));
+        facts.put("leader", ScriptFormat.node(status.leader()));
+        facts.put("vote", ScriptFormat.node(node.disk().issued().state().votedFor()));
         facts.put("commit", String.valueOf(status.commit()));
         facts.put("applied", String.valueOf(status.applied()));
         facts.put("durable", String.valueOf(status.durable()));
@@ -36,28 +36,29 @@ final class Expectations {
         String reason = node.halted();
         facts.put("halted", reason == null ? "no" : reason.substring(0, reason.indexOf(' ')));
         for (Status.PeerStatus peer : status.peers()) {
-            facts.put("match-" + Speech.node(peer.peer()), String.valueOf(peer.match()));
-            facts.put("next-" + Speech.node(peer.peer()), String.valueOf(peer.next()));
+            facts.put("match-" + ScriptFormat.node(peer.peer()), String.valueOf(peer.match()));
+            facts.put("next-" + ScriptFormat.node(peer.peer()), String.valueOf(peer.next()));
         }
         return facts;
     }
 
     private static String names(List<Long> keys) {
-        return keys.stream().map(Speech::node).collect(Collectors.joining(","));
+        return keys.stream().map(ScriptFormat::node).collect(Collectors.joining(","));
     }
 
     void node(ScriptNode node, Map<String, String> wanted) {
         if (wanted.isEmpty()) {
-            throw new Mistake("expect needs at least one key=value");
+            throw new CommandException("expect needs at least one key=value");
         }
         Map<String, String> facts = facts(node);
         wanted.forEach((key, value) -> {
             String found = facts.get(key);
             if (found == null) {
-                throw new Mistake(node.name() + " has no '" + key + "' now; it has " + facts.keySet());
+                throw new CommandException(node.name() + " has no '" + key + "' now; it has " + facts.keySet());
             }
             if (!found.equals(value)) {
-                throw new Mistake("expected " + node.name() + " " + key + "=" + value + ", but it is " + found);
+                throw new CommandException(
+                        "expected " + node.name() + " " + key + "=" + value + ", but it is " + found);
             }
         });
         if (wanted.containsKey("halted")) {
@@ -67,7 +68,7 @@ final class Expectations {
 
     void wire(long count, List<Message> found) {
         if (found.size() != count) {
-            throw new Mistake("expected " + count + " messages in flight, but there are "
+            throw new CommandException("expected " + count + " messages in flight, but there are "
                     + found.stream().map(world::underway).toList());
         }
     }
@@ -75,7 +76,7 @@ final class Expectations {
     void call(String name, String outcome) {
         String found = world.calls().outcome(name);
         if (!found.equals(outcome)) {
-            throw new Mistake("expected " + name + " to be " + outcome + ", but it is " + found);
+            throw new CommandException("expected " + name + " to be " + outcome + ", but it is " + found);
         }
     }
 
@@ -85,13 +86,13 @@ final class Expectations {
         text.append(node.running() ? "" : " (stopped)");
         text.append(' ').append(now.role().name().toLowerCase(Locale.ROOT));
         text.append(" term=").append(now.term());
-        text.append(" leader=").append(Speech.node(now.leader()));
+        text.append(" leader=").append(ScriptFormat.node(now.leader()));
         text.append(" commit=").append(now.commit());
         text.append(" applied=").append(now.applied());
         text.append(" durable=").append(now.durable());
         text.append(" last=").append(now.last());
         for (Status.PeerStatus peer : now.peers()) {
-            text.append(' ').append(Speech.node(peer.peer()));
+            text.append(' ').append(ScriptFormat.node(peer.peer()));
             text.append(":match=").append(peer.match());
             text.append(",next=").append(peer.next());
         }
@@ -100,11 +101,12 @@ final class Expectations {
 
     void log(ScriptNode node) {
         int durable = node.disk().durable().entries().size();
-        world.highlight(node.name() + " " + Speech.entries(node.disk().issued().entries())
-                + (node.disk().waiting().isEmpty()
-                        ? ""
-                        : ", on disk " + durable + " entries, "
-                                + node.disk().waiting().size() + " writes wait")
-                + ", " + Speech.state(node.disk().issued().state()));
+        world.highlight(
+                node.name() + " " + ScriptFormat.entries(node.disk().issued().entries())
+                        + (node.disk().waiting().isEmpty()
+                                ? ""
+                                : ", on disk " + durable + " entries, "
+                                        + node.disk().waiting().size() + " writes wait")
+                        + ", " + ScriptFormat.state(node.disk().issued().state()));
     }
 }

@@ -21,7 +21,7 @@ final class Forgery {
         String kind = words.word("a kind");
         long term = words.option("term", -1);
         if (term < 0) {
-            throw new Mistake("a forged message needs term=");
+            throw new CommandException("a forged message needs term=");
         }
         Message message =
                 switch (kind) {
@@ -60,13 +60,13 @@ final class Forgery {
                                 Integer.MAX_VALUE,
                                 new SnapshotMark(
                                         id(words.option("last", "0@0")),
-                                        world.node(Speech.node(from))
+                                        world.node(ScriptFormat.node(from))
                                                 .config()
                                                 .members()
                                                 .encode()));
                     case "timeout-now" ->
                         new Message.TimeoutNow(GROUP, from, to, term, id(words.option("last", "0@0")));
-                    default -> throw new Mistake("cannot forge '" + kind + "'");
+                    default -> throw new CommandException("cannot forge '" + kind + "'");
                 };
         world.wire().send(message);
     }
@@ -74,7 +74,7 @@ final class Forgery {
     private static EntryId id(String text) {
         int at = text.indexOf('@');
         if (at < 0) {
-            throw new Mistake("'" + text + "' is not an entry id: expected index@term");
+            throw new CommandException("'" + text + "' is not an entry id: expected index@term");
         }
         return new EntryId(
                 Words.toNumber("an index", text.substring(0, at)), Words.toNumber("a term", text.substring(at + 1)));
@@ -92,7 +92,7 @@ final class Forgery {
                                     id.index(),
                                     id.term(),
                                     EntryKind.COMMAND,
-                                    Speech.payload(each.substring(colon + 1), 0)));
+                                    ScriptFormat.payload(each.substring(colon + 1), 0)));
         }
         return entries;
     }

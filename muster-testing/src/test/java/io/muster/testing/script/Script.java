@@ -61,7 +61,7 @@ public final class Script {
     private void command(int index, String line, Verb.Runner runner, ScriptWorld world) {
         try {
             runner.run(new Words(line));
-        } catch (Mistake mistake) {
+        } catch (CommandException mistake) {
             if (!world.unexpectedHalts().isEmpty()) {
                 throw failure(index, mistake.getMessage() + "; halted before: " + world.unexpectedHalts(), null);
             }

@@ -46,7 +46,7 @@ final class ScriptNode extends AbstractNodeView {
 
     @Override
     public String name() {
-        return Speech.node(key());
+        return ScriptFormat.node(key());
     }
 
     @Override
@@ -84,7 +84,7 @@ final class ScriptNode extends AbstractNodeView {
 
     void start(boolean withoutState) {
         if (replica != null) {
-            throw new Mistake(name() + " is already running");
+            throw new CommandException(name() + " is already running");
         }
         Disk.Log log = disk.durable();
         Ledger found = new Ledger();
@@ -110,14 +110,15 @@ final class ScriptNode extends AbstractNodeView {
         reset(started.status());
         given = null;
         world.checkers().started(this);
-        world.line(name() + " starts with " + Speech.state(state) + " last=" + Speech.id(found.idAt(found.last())));
+        world.line(name() + " starts with " + ScriptFormat.state(state) + " last="
+                + ScriptFormat.id(found.idAt(found.last())));
         step(new Input.Tick(0));
     }
 
     /** Crashes the node, keeping the first {@code kept} of its unsynced writes. */
     void stop(int kept) {
         if (replica == null) {
-            throw new Mistake(name() + " is not running");
+            throw new CommandException(name() + " is not running");
         }
         int lost = disk.crash(kept);
         replica = null;
@@ -150,7 +151,7 @@ final class ScriptNode extends AbstractNodeView {
             world.checkers().applying(this, entry);
             last = entry.index();
             snapshots.applied(entry);
-            world.line(name() + " applies " + Speech.entry(entry));
+            world.line(name() + " applies " + ScriptFormat.entry(entry));
             world.calls().applied(this, entry);
         }
         if (last > 0) {
@@ -166,7 +167,7 @@ final class ScriptNode extends AbstractNodeView {
     /** Advances time until this node starts a pre-vote. */
     void campaign() {
         if (status.role() == Role.LEADER) {
-            throw new Mistake(name() + " is the leader and cannot campaign");
+            throw new CommandException(name() + " is the leader and cannot campaign");
         }
         candidacy = false;
         int patience = 5 * (config.timing().electionTicks() + config.timing().jitterTicks());
@@ -174,7 +175,7 @@ final class ScriptNode extends AbstractNodeView {
             tick();
         }
         if (!candidacy) {
-            throw new Mistake(name() + " did not campaign within " + patience + " ticks");
+            throw new CommandException(name() + " did not campaign within " + patience + " ticks");
         }
     }
 
@@ -182,7 +183,7 @@ final class ScriptNode extends AbstractNodeView {
     void step(Input input) {
         Replica now = replica;
         if (now == null) {
-            throw new Mistake(name() + " is not running");
+            throw new CommandException(name() + " is not running");
         }
         before = status;
         given = input;
@@ -220,12 +221,12 @@ final class ScriptNode extends AbstractNodeView {
 
     private void carryOut(Effect effect) {
         switch (effect) {
-            case Write write -> world.line(name() + " asks for " + Speech.write(write));
+            case Write write -> world.line(name() + " asks for " + ScriptFormat.write(write));
             case Effect.Send send -> world.send(this, send.message());
             case Effect.Apply apply -> toApply.addAll(apply.entries());
             case Effect.Fetch fetch -> {
                 world.line(name() + " reads " + fetch.from() + " to " + fetch.to() + " from its disk for "
-                        + (fetch.reader() == 0 ? "its state" : Speech.node(fetch.reader())));
+                        + (fetch.reader() == 0 ? "its state" : ScriptFormat.node(fetch.reader())));
                 answers.add(new Input.Fetched(fetch.reader(), disk.read(fetch.from(), fetch.to(), fetch.maxBytes())));
             }
             case Effect.FetchSnapshot fetch -> snapshots.offered(fetch);
@@ -236,10 +237,11 @@ final class ScriptNode extends AbstractNodeView {
                 answers.add(new Input.Applied(restore.mark().last().index()));
             }
             case Effect.Distrust lost ->
-                world.highlight(name() + " distrusts " + Speech.node(lost.peer()) + ", which has lost " + lost.index());
+                world.highlight(
+                        name() + " distrusts " + ScriptFormat.node(lost.peer()) + ", which has lost " + lost.index());
             case Effect.Began begun -> world.line(name() + " begins it");
             case Effect.RefuseRequest refused ->
-                world.highlight(name() + " refuses it: " + Speech.refusal(refused.refusal()));
+                world.highlight(name() + " refuses it: " + ScriptFormat.refusal(refused.refusal()));
             case Effect.Accepted accepted -> world.calls().accepted(this, accepted);
             case Effect.RefuseProposal refused -> world.calls().refused(this, refused);
             case Effect.AnswerRead answer -> world.calls().confirmed(this, answer);
@@ -248,7 +250,7 @@ final class ScriptNode extends AbstractNodeView {
                 candidacy |= announce.role() == Role.CANDIDATE || announce.role() == Role.LEADER;
                 String leader = announce.leader() == 0 || announce.leader() == key()
                         ? ""
-                        : " of " + Speech.node(announce.leader());
+                        : " of " + ScriptFormat.node(announce.leader());
                 world.highlight(name() + " is " + announce.role().name().toLowerCase(java.util.Locale.ROOT) + leader
                         + " in term " + announce.term());
             }

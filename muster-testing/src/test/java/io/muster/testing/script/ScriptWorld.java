@@ -30,7 +30,7 @@ final class ScriptWorld {
     /** Bootstraps the cluster and starts all nodes. */
     void found(List<ReplicaConfig> configs, boolean fastDisk, boolean applyAtOnce) {
         if (!nodes.isEmpty()) {
-            throw new Mistake("the cluster already exists");
+            throw new CommandException("the cluster already exists");
         }
         diskIsFast = fastDisk;
         appliesAtOnce = applyAtOnce;
@@ -46,7 +46,7 @@ final class ScriptWorld {
 
     List<ScriptNode> nodes() {
         if (nodes.isEmpty()) {
-            throw new Mistake("the first command must be 'cluster'");
+            throw new CommandException("the first command must be 'cluster'");
         }
         return nodes;
     }
@@ -59,7 +59,7 @@ final class ScriptWorld {
         return nodes().stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new Mistake("there is no node '" + name + "'"));
+                .orElseThrow(() -> new CommandException("there is no node '" + name + "'"));
     }
 
     Wire wire() {
@@ -131,11 +131,11 @@ final class ScriptWorld {
     }
 
     private String text(Message message) {
-        return Speech.node(message.to()) + ": " + Speech.message(message, calls.readNames());
+        return ScriptFormat.node(message.to()) + ": " + ScriptFormat.message(message, calls.readNames());
     }
 
     String underway(Message message) {
-        return Speech.node(message.from()) + " -> " + text(message);
+        return ScriptFormat.node(message.from()) + " -> " + text(message);
     }
 
     /** Delivers a message, or drops it if the receiver is down. */
@@ -143,8 +143,8 @@ final class ScriptWorld {
         wire.remove(message);
         ScriptNode to = nodes().get((int) message.to() - 1);
         boolean runs = to.running();
-        line(to.name() + " <- " + Speech.node(message.from()) + ": " + Speech.message(message, calls.readNames())
-                + (runs ? "" : " (lost)"));
+        line(to.name() + " <- " + ScriptFormat.node(message.from()) + ": "
+                + ScriptFormat.message(message, calls.readNames()) + (runs ? "" : " (lost)"));
         if (runs) {
             to.step(new Input.Received(message));
         }
@@ -156,7 +156,7 @@ final class ScriptWorld {
         among.forEach(node -> keys.add(node.key()));
         for (int steps = 0; move(among, keys); steps++) {
             if (steps > STEPS_MAX) {
-                throw new Mistake("the cluster did not stabilize within " + STEPS_MAX + " steps");
+                throw new CommandException("the cluster did not stabilize within " + STEPS_MAX + " steps");
             }
         }
     }
@@ -200,7 +200,7 @@ final class ScriptWorld {
             }
         });
         if (winner.status().role() != Role.LEADER) {
-            throw new Mistake("expected " + winner.name() + " to win with the votes of "
+            throw new CommandException("expected " + winner.name() + " to win with the votes of "
                     + voters.stream().map(ScriptNode::name).toList());
         }
     }

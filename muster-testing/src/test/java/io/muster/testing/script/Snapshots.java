@@ -47,11 +47,11 @@ final class Snapshots {
     /** Takes a durable snapshot, and reports it to the replica if {@code told} is true. */
     void take(long retain, boolean told) {
         if (applied.index() == 0) {
-            throw new Mistake(node.name() + " has applied nothing");
+            throw new CommandException(node.name() + " has applied nothing");
         }
         SnapshotMark mark = new SnapshotMark(applied, members);
         saved = mark;
-        world.line(node.name() + " has a snapshot of " + Speech.id(applied));
+        world.line(node.name() + " has a snapshot of " + ScriptFormat.id(applied));
         if (told) {
             node.step(new Input.SnapshotTaken(mark, retain));
         }
@@ -60,20 +60,21 @@ final class Snapshots {
     void offered(Effect.FetchSnapshot fetch) {
         wanted = fetch;
         world.line(node.name() + " wants the snapshot of "
-                + Speech.id(fetch.mark().last()) + " from " + Speech.node(fetch.from()));
+                + ScriptFormat.id(fetch.mark().last()) + " from " + ScriptFormat.node(fetch.from()));
     }
 
     /** Fetches and stores the current snapshot of the node that made the last offer. */
     void fetch(boolean told) {
         Effect.FetchSnapshot offer = wanted;
-        SnapshotMark found =
-                offer == null ? null : world.node(Speech.node(offer.from())).snapshots().saved;
+        SnapshotMark found = offer == null
+                ? null
+                : world.node(ScriptFormat.node(offer.from())).snapshots().saved;
         if (found == null) {
-            throw new Mistake("no snapshot was offered to " + node.name());
+            throw new CommandException("no snapshot was offered to " + node.name());
         }
         wanted = null;
         saved = found;
-        world.line(node.name() + " has fetched the snapshot of " + Speech.id(found.last()));
+        world.line(node.name() + " has fetched the snapshot of " + ScriptFormat.id(found.last()));
         if (told) {
             node.step(new Input.SnapshotFetched(found));
         }
@@ -82,6 +83,6 @@ final class Snapshots {
     void restore(SnapshotMark mark) {
         applied = mark.last();
         members = mark.members();
-        world.highlight(node.name() + " restores the snapshot of " + Speech.id(mark.last()));
+        world.highlight(node.name() + " restores the snapshot of " + ScriptFormat.id(mark.last()));
     }
 }

@@ -60,7 +60,7 @@ enum Verb {
                 return verb;
             }
         }
-        throw new Mistake("unknown command '" + word + "'; the commands are "
+        throw new CommandException("unknown command '" + word + "'; the commands are "
                 + String.join(
                         ", ",
                         java.util.Arrays.stream(values())
@@ -97,8 +97,8 @@ enum Verb {
             try {
                 run(verb, words);
                 words.end();
-            } catch (Mistake mistake) {
-                throw new Mistake(mistake.getMessage() + " (usage: " + verb.usage + ")");
+            } catch (CommandException mistake) {
+                throw new CommandException(mistake.getMessage() + " (usage: " + verb.usage + ")");
             }
         }
 
@@ -178,7 +178,7 @@ enum Verb {
         private static String choice(Words words, String key, String usual, String other) {
             String given = words.option(key, usual);
             if (!given.equals(usual) && !given.equals(other)) {
-                throw new Mistake(key + "=" + given + ": must be " + usual + " or " + other);
+                throw new CommandException(key + "=" + given + ": must be " + usual + " or " + other);
             }
             return given;
         }
@@ -186,7 +186,7 @@ enum Verb {
         private void cluster(Words words) {
             long size = words.number("how many nodes");
             if (size < 1 || size > 9) {
-                throw new Mistake("a script has 1 to 9 nodes");
+                throw new CommandException("a script has 1 to 9 nodes");
             }
             ReplicationLimits usual = ReplicationLimits.DEFAULT;
             ReplicationLimits limits = new ReplicationLimits(
@@ -232,7 +232,7 @@ enum Verb {
                             Membership.Standing.valueOf(standing.toUpperCase(Locale.ROOT)),
                             null));
                 } catch (IllegalArgumentException unknown) {
-                    throw new Mistake(name + "=" + standing + ": must be voter, learner or gone");
+                    throw new CommandException(name + "=" + standing + ": must be voter, learner or gone");
                 }
             });
             leader.step(new Input.MembershipAsked(0, changes));
@@ -272,13 +272,13 @@ enum Verb {
                 }
             }
             if (ends.size() > 2) {
-                throw new Mistake("a message has one sender and one receiver");
+                throw new CommandException("a message has one sender and one receiver");
             }
             String wanted = kind;
             return message -> (ends.isEmpty()
                             || message.from() == ends.getFirst().key())
                     && (ends.size() < 2 || message.to() == ends.getLast().key())
-                    && (wanted == null || Speech.kind(message).equals(wanted));
+                    && (wanted == null || ScriptFormat.kind(message).equals(wanted));
         }
 
         /** Returns the in-flight messages that match the rest of the line, and fails if there are none. */
@@ -287,7 +287,7 @@ enum Verb {
             boolean first = words.takeLast("first");
             List<Message> found = world.wire().matching(pattern(words, world));
             if (found.isEmpty()) {
-                throw new Mistake("no such message is in flight");
+                throw new CommandException("no such message is in flight");
             }
             if (first || last) {
                 return List.of(first ? found.getFirst() : found.getLast());
@@ -327,7 +327,7 @@ enum Verb {
             int waiting = node.disk().waiting().size();
             int count = words.more() ? kept(node, words.number("how many")) : waiting;
             if (count == 0) {
-                throw new Mistake("no write of " + node.name() + " is pending");
+                throw new CommandException("no write of " + node.name() + " is pending");
             }
             node.makeDurable(count, !silently);
         }
@@ -335,7 +335,8 @@ enum Verb {
         private static int kept(ScriptNode node, long count) {
             int waiting = node.disk().waiting().size();
             if (count < 0 || count > waiting) {
-                throw new Mistake(node.name() + " has " + waiting + " writes that are not durable, not " + count);
+                throw new CommandException(
+                        node.name() + " has " + waiting + " writes that are not durable, not " + count);
             }
             return (int) count;
         }

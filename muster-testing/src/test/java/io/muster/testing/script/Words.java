@@ -23,7 +23,7 @@ final class Words {
             if (equals < 0) {
                 plain.add(parts[i]);
             } else if (options.put(parts[i].substring(0, equals), parts[i].substring(equals + 1)) != null) {
-                throw new Mistake("'" + parts[i].substring(0, equals) + "' is given twice");
+                throw new CommandException("'" + parts[i].substring(0, equals) + "' is given twice");
             }
         }
     }
@@ -39,7 +39,7 @@ final class Words {
     /** Consumes and returns the next positional argument. */
     String word(String meaning) {
         if (!more()) {
-            throw new Mistake(verb + " needs " + meaning);
+            throw new CommandException(verb + " needs " + meaning);
         }
         return plain.get(taken++);
     }
@@ -66,7 +66,7 @@ final class Words {
     Words rest() {
         String rest = line.trim().substring(verb.length());
         if (rest.isBlank()) {
-            throw new Mistake(verb + " needs a command");
+            throw new CommandException(verb + " needs a command");
         }
         taken = plain.size();
         options.clear();
@@ -103,17 +103,17 @@ final class Words {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new Mistake("'" + text + "' is not a number: " + meaning);
+            throw new CommandException("'" + text + "' is not a number: " + meaning);
         }
     }
 
     /** Fails if any argument was not consumed. */
     void end() {
         if (more()) {
-            throw new Mistake(verb + " has an unexpected argument '" + plain.get(taken) + "'");
+            throw new CommandException(verb + " has an unexpected argument '" + plain.get(taken) + "'");
         }
         if (!options.isEmpty()) {
-            throw new Mistake(
+            throw new CommandException(
                     verb + " has no option '" + options.keySet().iterator().next() + "'");
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FaultAtlasTest {
     private static SimWorld world(int nodes) {
         return new SimWorld(
-                1, SimOptions.THREE_NODES.withNodes(nodes), KeyValue.tellingTo(List.of(new ClientOracle())));
+                1, SimOptions.THREE_NODES.withNodes(nodes), KeyValue.reportingTo(List.of(new ClientOracle())));
     }
 
     @ParameterizedTest

@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Observes the replicas and calls of all groups on all machines of one simulation. */
-public final class Witness {
-    private final Map<String, GroupWitness> groups = new TreeMap<>();
+public final class ClusterMonitor {
+    private final Map<String, ReplicaComparison> groups = new TreeMap<>();
     private final Map<String, CallHistory> histories = new TreeMap<>();
 
     /** Creates an observer with no recorded calls. */
-    public Witness() {}
+    public ClusterMonitor() {}
 
-    GroupWitness group(String name) {
-        return groups.computeIfAbsent(name, GroupWitness::new);
+    ReplicaComparison group(String name) {
+        return groups.computeIfAbsent(name, ReplicaComparison::new);
     }
 
     CallHistory history(String name) {
@@ -25,7 +25,7 @@ public final class Witness {
     /** Returns the first divergence between replicas, or null. */
     public @Nullable InvariantViolation disagreement() {
         return groups.values().stream()
-                .map(GroupWitness::found)
+                .map(ReplicaComparison::found)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

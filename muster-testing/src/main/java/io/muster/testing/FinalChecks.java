@@ -12,11 +12,11 @@ import io.muster.testing.checker.Goal;
 import io.muster.testing.checker.JointLeft;
 import io.muster.testing.checker.LeaderFollowed;
 import io.muster.testing.checker.LogsConverge;
-import io.muster.testing.checker.LossMadeGood;
 import io.muster.testing.checker.NodeView;
 import io.muster.testing.checker.NothingRetained;
 import io.muster.testing.checker.OneOrder;
 import io.muster.testing.checker.SteadyProgress;
+import io.muster.testing.checker.VotesRestored;
 import io.muster.testing.linear.Verdict;
 import io.muster.testing.load.Workload;
 import io.muster.testing.sim.SimNode;
@@ -32,15 +32,15 @@ import java.util.stream.IntStream;
  * Checks a cluster after its faults have ended. It must elect a leader, answer calls, settle and converge (L1 to L9),
  * and its final state must be complete (O7, O10, S20, S22).
  */
-final class Aftermath {
+final class FinalChecks {
     /** The minimum time for which the load continues after the faults end, in microseconds. */
-    private static final long CALM = 7_000_000;
+    private static final long LOAD_MICROS = 7_000_000;
     /** Time without load in which the cluster settles. */
-    private static final long REST = 3_000_000;
+    private static final long IDLE_MICROS = 3_000_000;
     /** The timeout of each liveness goal, in microseconds. */
-    private static final long PATIENCE = 60_000_000;
+    private static final long TIMEOUT = 60_000_000;
     /** Timeout for replicating a whole log, which some configurations do one entry at a time. */
-    private static final long CATCH_UP = 10 * PATIENCE;
+    private static final long CATCH_UP = 10 * TIMEOUT;
 
     private static final long STEP = 50_000;
     /** Maximum open calls per caller and node: the current attempt, plus those abandoned during a pause. */
@@ -52,21 +52,22 @@ final class Aftermath {
     private final SimWorld world;
     private final List<ClientOracle> oracles;
     private final Workload load;
-    private final List<SimNode> core;
+    private final List<SimNode> healthyNodes;
     private final List<List<NodeView>> groups;
 
     private final SteadyProgress progress;
     private final long healed;
-    private List<Goal> fresh = List.of();
+    private List<Goal> probeGoals = List.of();
 
-    /** Starts the checks when the faults end. {@code core} lists the nodes that must work from now on. */
-    Aftermath(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> core) {
+    /** Starts the checks when the faults end. {@code healthyNodes} lists the nodes that must work from now on. */
+    FinalChecks(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> healthyNodes) {
         this.world = world;
         this.oracles = oracles;
         this.load = load;
-        this.core = core;
+        this.healthyNodes = healthyNodes;
         this.groups = IntStream.range(0, world.groups().size())
-                .mapToObj(group -> core.stream().map(node -> node.view(group)).toList())
+                .mapToObj(group ->
+                        healthyNodes.stream().map(node -> node.view(group)).toList())
                 .toList();
 
         this.healed = now();
@@ -79,26 +80,26 @@ final class Aftermath {
      * @throws InvariantViolation if a liveness goal is not reached
      */
     void judge() {
-        await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), CALM));
+        await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), LOAD_MICROS));
         load.steady();
         FewLeaders leaders = new FewLeaders(elected(), groups.size());
-        fresh = load.probe();
+        probeGoals = load.probe();
         List<Long> backlog = groups.stream()
                 .map(nodes -> nodes.stream()
                         .mapToLong(node -> node.status().commit())
                         .max()
                         .orElse(0))
                 .toList();
-        runUntil(Math.max(healed + CALM, now() + CALM / 2));
-        demandBounds();
-        await(new JointLeft(groups), PATIENCE);
-        Goal votes = new LossMadeGood(groups);
-        boolean all = comes(votes::reached, PATIENCE);
+        runUntil(Math.max(healed + LOAD_MICROS, now() + LOAD_MICROS / 2));
+        checkBounds();
+        await(new JointLeft(groups), TIMEOUT);
+        Goal votes = new VotesRestored(groups);
+        boolean all = reachedWithin(votes::reached, TIMEOUT);
         for (int group = 0; group < groups.size(); group++) {
-            awaitBehind(fresh.get(group), groups.get(group), backlog.get(group));
+            awaitBehind(probeGoals.get(group), groups.get(group), backlog.get(group));
         }
         load.stop();
-        await(new CallsEnd(load::idle), PATIENCE);
+        await(new CallsEnd(load::idle), TIMEOUT);
         if (!all) {
             // A learner that replicates no faster than the write rate catches up only once the load stops.
             world.counts().add("votes that came back only without load", 1);
@@ -106,13 +107,13 @@ final class Aftermath {
         }
         Goal equal = new LogsConverge(groups);
         await(equal, CATCH_UP);
-        runUntil(Math.max(healed + CALM + REST, now() + REST));
+        runUntil(Math.max(healed + LOAD_MICROS + IDLE_MICROS, now() + IDLE_MICROS));
         // The logs must still be equal, because the load has stopped.
         await(equal, 0);
         leaders.check(elected());
-        demandRest();
-        demandStates();
-        demandOneOrder();
+        awaitIdle();
+        checkStates();
+        checkLinearizable();
     }
 
     private long now() {
@@ -123,12 +124,12 @@ final class Aftermath {
         world.scheduler().runUntil(time);
     }
 
-    private void await(Goal goal, long patience) {
-        if (!comes(goal::reached, patience)) {
+    private void await(Goal goal, long timeout) {
+        if (!reachedWithin(goal::reached, timeout)) {
             throw new InvariantViolation(
                     goal.id(),
-                    "waited " + patience / 1_000 + " simulated ms for " + goal.what() + "; "
-                            + core.stream().map(SimNode::toString).toList());
+                    "waited " + timeout / 1_000 + " simulated ms for " + goal.what() + "; "
+                            + healthyNodes.stream().map(SimNode::toString).toList());
         }
     }
 
@@ -137,13 +138,13 @@ final class Aftermath {
         long end = now() + CATCH_UP;
         while (!answered.reached() && appliedByLeader(nodes) < backlog) {
             long before = appliedByLeader(nodes);
-            if (now() > end || !comes(() -> answered.reached() || appliedByLeader(nodes) > before, PATIENCE)) {
+            if (now() > end || !reachedWithin(() -> answered.reached() || appliedByLeader(nodes) > before, TIMEOUT)) {
                 throw new InvariantViolation(
                         answered.id(),
                         "the leader has applied only " + before + " of " + backlog + ", before " + answered.what());
             }
         }
-        await(answered, PATIENCE);
+        await(answered, TIMEOUT);
     }
 
     private static long appliedByLeader(List<NodeView> nodes) {
@@ -155,22 +156,22 @@ final class Aftermath {
                 .orElse(0);
     }
 
-    private boolean comes(BooleanSupplier reached, long patience) {
-        long end = now() + patience;
+    private boolean reachedWithin(BooleanSupplier reached, long timeout) {
+        long end = now() + timeout;
         while (!reached.getAsBoolean()) {
             if (now() + STEP > end) {
                 return false;
             }
             runUntil(now() + STEP);
             progress.look(now(), achieved());
-            demandBounds();
+            checkBounds();
         }
         return true;
     }
 
-    private void demandBounds() {
+    private void checkBounds() {
         NothingRetained retained = retained();
-        for (SimNode node : core) {
+        for (SimNode node : healthyNodes) {
             RunningNode running = node.node();
             if (running != null) {
                 retained.bounded(node.name(), running.metrics());
@@ -179,7 +180,7 @@ final class Aftermath {
     }
 
     private NothingRetained retained() {
-        long probes = fresh.stream().filter(probe -> !probe.reached()).count();
+        long probes = probeGoals.stream().filter(probe -> !probe.reached()).count();
         // The node counts as one more caller, because it opens sessions and maintains the group catalogue.
         long calls = CALLS_MAX * (load.clients() + probes + 1);
         return new NothingRetained(calls, calls * CALL_BYTES);
@@ -209,11 +210,11 @@ final class Aftermath {
     }
 
     /** Checks that the nodes are idle. Retries, because a background snapshot may be in progress. */
-    private void demandRest() {
-        long end = now() + REST;
+    private void awaitIdle() {
+        long end = now() + IDLE_MICROS;
         while (true) {
             try {
-                lookForRest();
+                checkIdle();
                 return;
             } catch (InvariantViolation busy) {
                 if (now() >= end) {
@@ -224,10 +225,10 @@ final class Aftermath {
         }
     }
 
-    private void lookForRest() {
+    private void checkIdle() {
         Set<Long> working = new TreeSet<>();
-        core.forEach(node -> working.add(node.key()));
-        for (SimNode node : core) {
+        healthyNodes.forEach(node -> working.add(node.key()));
+        for (SimNode node : healthyNodes) {
             retained().idle(node.name(), running(node).metrics());
             for (int group = 0; group < groups.size(); group++) {
                 world.groups().get(group).checkers().resting(node.view(group), working);
@@ -235,11 +236,11 @@ final class Aftermath {
         }
     }
 
-    private void demandStates() {
+    private void checkStates() {
         for (int group = 0; group < groups.size(); group++) {
             DigestEqual digests = new DigestEqual();
             String name = world.groups().get(group).name();
-            for (SimNode node : core) {
+            for (SimNode node : healthyNodes) {
                 if (world.options().isWitness(node)) {
                     continue;
                 }
@@ -262,7 +263,7 @@ final class Aftermath {
         return running;
     }
 
-    private void demandOneOrder() {
+    private void checkLinearizable() {
         Verdict.Linearizable fine = new OneOrder().judge(load.history());
         world.counts().add("history: operations judged", fine.operations());
         world.counts().add("history: steps of the search", fine.steps());

@@ -1,10 +1,10 @@
 package io.muster.testing.script;
 
 /** An error in a script command, before its file and line are attached. */
-final class Mistake extends RuntimeException {
+final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Mistake(String what) {
+    CommandException(String what) {
         super(what);
     }
 }

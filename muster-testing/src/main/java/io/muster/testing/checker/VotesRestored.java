@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import java.util.List;
 
 /** Checks L8: a node that lost its data, and with it its vote, becomes a voter again in every group. */
-public final class LossMadeGood implements Goal {
+public final class VotesRestored implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
     /**
@@ -11,7 +11,7 @@ public final class LossMadeGood implements Goal {
      *
      * @param groups the working nodes of each group, all of which were voters
      */
-    public LossMadeGood(List<? extends List<? extends NodeView>> groups) {
+    public VotesRestored(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }
 

@@ -5,14 +5,14 @@ import io.muster.testing.sim.Weather;
 import java.util.SplittableRandom;
 
 /** Changes the loss, delay, duplication and reordering of frames on all links, until the next such change. */
-final class BadWeather implements Nemesis {
+final class UnreliableNetwork implements Nemesis {
     private final int lossMax;
     private final int doubleMax;
     private final long delayMax;
     private final boolean ordered;
 
     /** Chooses the maximum severity for this seed. */
-    BadWeather(SplittableRandom random) {
+    UnreliableNetwork(SplittableRandom random) {
         lossMax = random.nextInt(3) == 0 ? 0 : 10 << random.nextInt(5);
         doubleMax = random.nextInt(3) == 0 ? 0 : 20 << random.nextInt(5);
         delayMax = Nemesis.duration(random, 1_000, 200_000);

@@ -24,14 +24,14 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs scripts, seeds and tests in a mutant's class loader, exchanging only strings with the gate. */
-public final class Hunt implements Function<List<String>, String> {
+public final class MutantRunner implements Function<List<String>, String> {
     /** The number of seeds tried before the unit tests. {@code SEEDS} is the total. */
     private static final int SEEDS_FIRST = 8;
 
     private static final int SEEDS = Integer.getInteger("muster.mutant.seeds", 200);
 
     /** Called by reflection. */
-    public Hunt() {}
+    public MutantRunner() {}
 
     /**
      * Runs the checks that killed the mutant before, and then other scripts, seeds and tests, until one fails.
@@ -59,7 +59,7 @@ public final class Hunt implements Function<List<String>, String> {
             killer = seeds(0, SEEDS_FIRST);
         }
         if (killer.isEmpty() && !tests.isEmpty()) {
-            killer = tests(tests.stream().map(Hunt::test).toList());
+            killer = tests(tests.stream().map(MutantRunner::test).toList());
         }
         return killer.isEmpty() ? seeds(SEEDS_FIRST, SEEDS) : killer;
     }
@@ -124,7 +124,7 @@ public final class Hunt implements Function<List<String>, String> {
 
     /** Returns a JUnit selector for a test method or a whole test class. */
     private static DiscoverySelector test(String name) {
-        ClassLoader mutant = Hunt.class.getClassLoader();
+        ClassLoader mutant = MutantRunner.class.getClassLoader();
         return name.contains("#")
                 ? DiscoverySelectors.selectMethod(mutant, name)
                 : DiscoverySelectors.selectClass(mutant, name);
@@ -143,7 +143,10 @@ public final class Hunt implements Function<List<String>, String> {
                     "no such test, or its class needs a library that is not on this class path; see killers.txt,"
                             + " mutants.txt and service-mutants.txt: " + tests);
         }
-        return summary.getFailures().stream().findFirst().map(Hunt::failure).orElse("");
+        return summary.getFailures().stream()
+                .findFirst()
+                .map(MutantRunner::failure)
+                .orElse("");
     }
 
     private static String failure(TestExecutionSummary.Failure failure) {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AgendaTest {
+class EventQueueTest {
     private record Planned(long time, int tie, int number) implements Runnable {
         @Override
         public void run() {}
@@ -21,7 +21,7 @@ class AgendaTest {
         TreeSet<Planned> expected = new TreeSet<>(Comparator.comparingLong(Planned::time)
                 .thenComparingInt(Planned::tie)
                 .thenComparingInt(Planned::number));
-        Agenda agenda = new Agenda();
+        EventQueue agenda = new EventQueue();
         for (int number = 0; number < 20_000; number++) {
             boolean fills = number / 500 % 2 == 0;
             if (expected.isEmpty() || random.nextInt(10) < (fills ? 7 : 2)) {

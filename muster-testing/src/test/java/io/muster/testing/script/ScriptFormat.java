@@ -14,10 +14,10 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /** Formats values for script output. For example, {@code 3@2} is the entry at index 3 of term 2. */
-final class Speech {
+final class ScriptFormat {
     private static final char FILLER = '.';
 
-    private Speech() {}
+    private ScriptFormat() {}
 
     static String node(long key) {
         return key == 0 ? "nobody" : "n" + key;
@@ -49,7 +49,7 @@ final class Speech {
     }
 
     static String entries(List<Entry> entries) {
-        return entries.stream().map(Speech::entry).collect(Collectors.joining(", ", "[", "]"));
+        return entries.stream().map(ScriptFormat::entry).collect(Collectors.joining(", ", "[", "]"));
     }
 
     static String state(HardState state) {

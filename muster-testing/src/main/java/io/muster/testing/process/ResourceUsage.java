@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param threads all threads
  * @param descriptors sockets, pipes, selectors and deleted files
  */
-record Holdings(int threads, int descriptors) {
+record ResourceUsage(int threads, int descriptors) {
     private static final int LOCAL = 1;
     private static final int STATE = 3;
     private static final int INODE = 9;
@@ -27,13 +27,13 @@ record Holdings(int threads, int descriptors) {
     /**
      * Counts the resources of a process with the given HTTP port. Empty if it has exited or the system is not Linux.
      */
-    static Optional<Holdings> of(long pid, int port) {
+    static Optional<ResourceUsage> of(long pid, int port) {
         Path process = Path.of("/proc", Long.toString(pid));
         try (Stream<Path> tasks = Files.list(process.resolve("task"));
                 Stream<Path> open = Files.list(process.resolve("fd"))) {
             Set<String> calls = calls(process, port);
             long held = open.filter(descriptor -> counts(descriptor, calls)).count();
-            return Optional.of(new Holdings((int) tasks.count(), (int) held));
+            return Optional.of(new ResourceUsage((int) tasks.count(), (int) held));
         } catch (IOException | UncheckedIOException unknown) {
             return Optional.empty();
         }
@@ -67,12 +67,12 @@ record Holdings(int threads, int descriptors) {
         return sockets;
     }
 
-    boolean within(Holdings most) {
+    boolean within(ResourceUsage most) {
         return threads <= most.threads && descriptors <= most.descriptors;
     }
 
-    Holdings plus(int more) {
-        return new Holdings(threads + more, descriptors + more);
+    ResourceUsage plus(int more) {
+        return new ResourceUsage(threads + more, descriptors + more);
     }
 
     @Override

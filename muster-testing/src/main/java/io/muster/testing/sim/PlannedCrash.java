@@ -4,13 +4,13 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The failpoint at which a machine will crash next, and the effect of that crash on its disk. */
-final class Trap {
+final class PlannedCrash {
     private final SplittableRandom random;
     private @Nullable Failpoint place;
     private int passesLeft;
     private SimDisk.@Nullable Loss loss;
 
-    Trap(SplittableRandom random) {
+    PlannedCrash(SplittableRandom random) {
         this.random = random;
     }
 
@@ -26,7 +26,7 @@ final class Trap {
     }
 
     /** Counts a pass through a failpoint and returns whether the node must crash. */
-    boolean springs(Failpoint at) {
+    boolean triggers(Failpoint at) {
         if (place != at || passesLeft-- > 0) {
             return false;
         }

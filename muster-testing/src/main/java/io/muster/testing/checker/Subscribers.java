@@ -8,7 +8,7 @@ import java.util.List;
  * The checkers that subscribe to one {@link Checker} event, indexed by the event's kind. A checker is skipped if it
  * does not override the method or if its {@link Only} annotation excludes the kind.
  */
-final class Audience {
+final class Subscribers {
     private final Checker[] all;
     private final String event;
     private final Class<?>[] parameters;
@@ -16,7 +16,7 @@ final class Audience {
     private Class<?>[] kinds = new Class<?>[0];
     private Checker[][] listeners = new Checker[0][];
 
-    Audience(List<Checker> all, String event, Class<?>... parameters) {
+    Subscribers(List<Checker> all, String event, Class<?>... parameters) {
         this.event = event;
         this.parameters = parameters;
         this.all = all.stream()

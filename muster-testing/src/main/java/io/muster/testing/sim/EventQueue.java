@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The event queue of the simulator, ordered by time, then tie-breaker, then insertion. Most new events are due very
  * soon, so they go into a linked list with constant-time removal. Only later events go into a heap.
  */
-final class Agenda {
+final class EventQueue {
     private static final int NEAR = 16;
 
     private static final class Event {

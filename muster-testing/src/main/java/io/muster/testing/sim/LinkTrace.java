@@ -3,7 +3,7 @@ package io.muster.testing.sim;
 import org.jspecify.annotations.Nullable;
 
 /** Records link faults in the network column of the trace. */
-final class LinkNotes {
+final class LinkTrace {
     private final SimScheduler scheduler;
     private final Trace trace;
     private final int nodes;
@@ -35,7 +35,7 @@ final class LinkNotes {
         }
     }
 
-    LinkNotes(SimScheduler scheduler, Trace trace, int nodes) {
+    LinkTrace(SimScheduler scheduler, Trace trace, int nodes) {
         this.scheduler = scheduler;
         this.trace = trace;
         this.nodes = nodes;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the replicas of one group entry by entry. The first replica to apply an entry defines the expected result
  * and state. Every other replica, and every replay after a restart, must match them.
  */
-final class GroupWitness {
+final class ReplicaComparison {
     private static final String ADVICE =
             ". A @Write must compute the same on every replica and again after a restart, from its arguments and the"
                     + " state alone: no clock, randomness, identity hash code or static state. Inject a"
@@ -57,7 +57,7 @@ final class GroupWitness {
             byte[] result,
             SortedMap<String, Long> digests) {}
 
-    GroupWitness(String name) {
+    ReplicaComparison(String name) {
         this.name = name;
     }
 
