@@ -101,9 +101,9 @@ final class TemporalSteps implements Steps {
     }
 
     /** Tells the monitor something once, and not in each replay. */
-    private void report(Consumer<WorkflowMonitor> news) {
+    private void report(Consumer<WorkflowMonitor> update) {
         if (!WorkflowUnsafe.isReplaying()) {
-            news.accept(site.catalog().monitor());
+            update.accept(site.catalog().monitor());
         }
     }
 
@@ -295,20 +295,20 @@ final class TemporalSteps implements Steps {
             if (!step.done()) {
                 boolean busy = open.values().stream().anyMatch(each -> each.attempting);
                 updateMemo(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step), failure(), null);
-                awaitNews(step);
+                awaitUpdate(step);
             }
         }
         return step.result();
     }
 
-    private void awaitNews(Step step) {
-        BooleanSupplier news = () -> cancels(step)
+    private void awaitUpdate(Step step) {
+        BooleanSupplier update = () -> cancels(step)
                 || (step.kind == Kind.SIGNAL && mailbox.has(step.name))
                 || open.values().stream().anyMatch(Step::answered);
         do {
-            tasks.block(() -> news.getAsBoolean() || cancellations.arrived());
+            tasks.block(() -> update.getAsBoolean() || cancellations.arrived());
             cancellations.admit();
-        } while (!news.getAsBoolean());
+        } while (!update.getAsBoolean());
     }
 
     private String failure() {

@@ -26,7 +26,7 @@ final class Facade {
         this.container = container;
     }
 
-    /** The facade of a bean around its plain instance. */
+    /** Returns the facade that wraps a bean's plain instance. */
     <T> T of(ReplicatedBean<T> bean, CreationalContext<T> context, T plain) {
         InterceptionFactory<T> factory = container.get().createInterceptionFactory(context, bean.javaClass());
         AnnotatedTypeConfigurator<T> configurator = factory.configure();
@@ -38,7 +38,10 @@ final class Facade {
         return factory.createInterceptedInstance(plain);
     }
 
-    /** Errs towards true, because a retry that the router does not know of would apply a write twice. */
+    /**
+     * Returns whether a type may have interceptors. In doubt it returns true, because a retry that the router does not
+     * know of would apply a write twice.
+     */
     private boolean mayBeIntercepted(AnnotatedType<?> type) {
         return Stream.<Annotated>concat(Stream.of(type), type.getMethods().stream())
                 .flatMap(element -> element.getAnnotations().stream())
@@ -49,7 +52,10 @@ final class Facade {
                                 || container.get().isStereotype(kind)));
     }
 
-    /** Bindings that other extensions added during discovery: the container starts from the bare class here. */
+    /**
+     * Copies the bindings that other extensions added during discovery, because the configurator starts from the bare
+     * class.
+     */
     private <T> void copyMissingBindings(AnnotatedType<T> seen, AnnotatedTypeConfigurator<T> configurator) {
         for (Annotation annotation : seen.getAnnotations()) {
             if (isMissing(annotation, configurator.getAnnotated())) {

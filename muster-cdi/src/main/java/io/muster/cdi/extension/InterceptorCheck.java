@@ -34,7 +34,7 @@ final class InterceptorCheck {
     private final Problems problems;
 
     /**
-     * Takes what was found during discovery.
+     * Creates the check from the results of discovery.
      *
      * @param withoutPriority interceptors that only a {@code beans.xml} can enable
      */
@@ -78,7 +78,9 @@ final class InterceptorCheck {
                         + " Give it a @Priority below 4900"));
     }
 
-    /** A container decorates only what it makes itself. */
+    /**
+     * Reports decorators of the bean. They would not run, because a container decorates only instances that it creates.
+     */
     void checkDecorators(ReplicatedBean<?> bean) {
         for (Decorator<?> decorator : decorators(bean)) {
             problems.error(
@@ -144,7 +146,7 @@ final class InterceptorCheck {
         return names;
     }
 
-    /** Bindings among annotations, also those that stereotypes and other bindings bring. */
+    /** Collects the interceptor bindings among annotations, including those of stereotypes and of other bindings. */
     private void collect(Set<Annotation> annotations, Map<Class<? extends Annotation>, Annotation> bindings) {
         for (Annotation annotation : annotations) {
             Class<? extends Annotation> type = annotation.annotationType();

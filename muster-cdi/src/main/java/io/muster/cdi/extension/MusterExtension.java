@@ -51,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  * class as a client proxy, so other classes must use its methods and not its fields.
  */
 public class MusterExtension implements Extension {
-    /** Before what users and runtimes do at the same event, such as opening HTTP. */
+    /** An observer priority before those of applications and runtimes, which may open HTTP at the same event. */
     private static final int EARLY = Interceptor.Priority.LIBRARY_BEFORE;
-    /** Behind them, so that they can still call. */
+    /** An observer priority after those of applications, so that their observers can still call the node. */
     private static final int LATE = Interceptor.Priority.PLATFORM_AFTER;
 
     private static final Logger LOG = System.getLogger("io.muster.cdi");
@@ -65,7 +65,7 @@ public class MusterExtension implements Extension {
     private volatile @Nullable MusterLifecycle lifecycle;
     private volatile @Nullable BeanManager archive;
 
-    /** Made by the container. */
+    /** Called by the container. */
     public MusterExtension() {}
 
     void addInternals(@Observes BeforeBeanDiscovery event) {
@@ -119,7 +119,7 @@ public class MusterExtension implements Extension {
         event.veto();
     }
 
-    /** Late, so that what other extensions add to the type is in it. */
+    /** Collects a replicated type. This observer runs late, so that it sees the changes of other extensions. */
     <T> void collect(
             @Observes
                     @Priority(Interceptor.Priority.PLATFORM_AFTER)
@@ -234,7 +234,7 @@ public class MusterExtension implements Extension {
         stop();
     }
 
-    /** Only a safety net: after a failed deployment the event before may never come. */
+    /** Stops the node if it still runs. A failed deployment may not fire the earlier shutdown event. */
     void stopAtLast(@Observes BeforeShutdown event) {
         stop();
     }

@@ -55,12 +55,7 @@ public final class MusterLifecycle {
     private volatile @Nullable Running running;
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
-    /**
-     * The objects that exist while the node runs.
-     *
-     * @param node the node
-     * @param router routes the calls of replicated beans
-     */
+    /** The objects that exist while the node runs. */
     record Running(MusterNode node, CallRouter router) {}
 
     public MusterLifecycle(
@@ -222,17 +217,15 @@ public final class MusterLifecycle {
         phase = ClusterStatus.Phase.STOPPED;
     }
 
-    /** What callers have seen. */
+    /** Returns the client sessions of the application's callers. */
     CallerSessions sessions() {
         return sessions;
     }
 
-    /** The checked application. */
     Deployment deployment() {
         return deployment;
     }
 
-    /** The running node. */
     Running running() {
         Running known = running;
         if (known == null) {
@@ -241,7 +234,7 @@ public final class MusterLifecycle {
         return known;
     }
 
-    /** The plain instance of a bean, from the time that all of them are made. */
+    /** Returns the plain instance of a bean. It is available once all instances have been created. */
     <T> T plain(ReplicatedBean<T> bean) {
         ReplicaInstances plain = instances;
         if (plain == null) {

@@ -39,7 +39,7 @@ final class OptionalBeans {
 
     private OptionalBeans() {}
 
-    /** The classes whose API is there. */
+    /** Returns the bean classes whose API is on the class path. */
     static List<Class<?>> present() {
         List<Class<?>> present = new ArrayList<>();
         BY_API.forEach((api, beans) -> {
@@ -52,7 +52,7 @@ final class OptionalBeans {
         return present;
     }
 
-    /** Adds what there is one of for each group, where its API is there. */
+    /** Adds the beans that exist once for each group, if their API is on the class path. */
     static void addGroups(AfterBeanDiscovery event, Collection<String> groups, Supplier<BeanManager> container) {
         if (isPresent(HEALTH)) {
             GroupChecks.add(event, groups, container);
@@ -64,7 +64,7 @@ final class OptionalBeans {
     }
 
     private static boolean isPresent(String api) {
-        // By our own loader: a class of ours can only use what that one sees.
+        // Muster's classes can use only an API that their own loader sees.
         try {
             Class.forName(api, false, OptionalBeans.class.getClassLoader());
             return true;

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class StorageLookup {
     private StorageLookup() {}
 
-    /** Whether it is clear which one is meant. */
+    /** Reports a problem if several storage beans are ambiguous. */
     static void check(BeanManager container, Problems problems) {
         Set<Bean<?>> candidates = container.getBeans(Storage.class);
         try {

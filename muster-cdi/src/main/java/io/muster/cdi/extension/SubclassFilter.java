@@ -9,7 +9,7 @@ import java.lang.reflect.Modifier;
 final class SubclassFilter {
     private SubclassFilter() {}
 
-    /** Whether a class deserves a look once all replicated ones are known. */
+    /** Returns whether a class must be checked after all replicated classes are known. */
     static boolean is(AnnotatedType<?> type) {
         Class<?> javaClass = type.getJavaClass();
         if (Stereotypes.isReplicated(javaClass)

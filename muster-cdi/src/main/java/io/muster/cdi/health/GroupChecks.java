@@ -22,7 +22,6 @@ public final class GroupChecks {
     /**
      * Adds a check for each of these groups.
      *
-     * @param event takes the beans
      * @param groups names of groups without the main one
      * @param container supplies a bean manager that sees {@link Cluster}; that of a synthetic bean may not
      */
@@ -48,7 +47,6 @@ public final class GroupChecks {
     /**
      * Adds a check for each of these groups at build time.
      *
-     * @param components takes the beans
      * @param groups names of groups without the main one
      */
     public static void add(SyntheticComponents components, Collection<String> groups) {

@@ -15,9 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The applier passes one batch per iteration. Each subscriber has its own bounded queue, and a thread only while
  * that queue is not empty. Thread-safe.
+ *
+ * <p>This class shares no queue with {@link EventHub}. A full queue is replaced by one reset here, whereas there it
+ * drops and counts single events, and the two use different kinds of threads.
  */
 public final class NoticeHub {
-    /** A subscriber for which this many notices wait is reset by the next batch. */
+    /**
+     * The maximum backlog of a subscriber. At this size, the next batch discards the backlog and sends a reset instead.
+     */
     static final int WAITING_MAX = 10_000;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -28,7 +33,7 @@ public final class NoticeHub {
     // Replaced on change, so that the applier can start deliveries after it has released the lock.
     private volatile List<Subscription> subscriptions = List.of();
     private long applied;
-    // Applier only.
+    // Whether a subscriber has asked that followers learn of the commit at once. Confined to the applier.
     private boolean announce;
 
     /** A published object and the log index of its command. */

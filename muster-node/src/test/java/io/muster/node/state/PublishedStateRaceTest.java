@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What one thread publishes and others read: state and fingerprint of a group, phase of the node. */
+/** Races the thread that publishes a group's state, its digest or the node's phase against readers. */
 @Tag("deep")
 class PublishedStateRaceTest {
     private static final int COMMANDS = 6;

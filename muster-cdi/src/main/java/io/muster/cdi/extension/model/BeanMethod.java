@@ -19,28 +19,26 @@ public sealed interface BeanMethod {
     /** Bean and method for messages, such as {@code Stock.receive(String,int)}. */
     String where();
 
-    /** How to invoke it. */
+    /** Returns the invoker of the method. */
     Invoker invoker();
 
-    /** Own deadline of a call; null for the configured default. */
+    /** Returns the method's own timeout, or null for the configured default. */
     @Nullable
     Duration timeout();
 
-    /** Codec of what it returns, or of what the stage that it returns completes with; null if that is nothing. */
+    /** Returns the codec of the result, or of the value of a returned stage; null for {@code void}. */
     @Nullable
     TypeCodec<Object> result();
 
     /**
      * A method that changes the state.
      *
-     * @param where bean and method
      * @param id stable id of the command inside the bean
-     * @param formerly older ids
-     * @param invoker how to invoke it
+     * @param formerly the earlier ids of the command
      * @param timeout own deadline; null for the default
-     * @param forward whether a follower hands the call on
+     * @param forward whether a follower forwards the call to the leader
      * @param rollback whether an exception restores the state
-     * @param timed whether a timeout of fault tolerance stands around it
+     * @param timed whether a Fault Tolerance timeout encloses the call
      * @param takesContext whether its last parameter is the context
      * @param arguments codec of its arguments, without the context
      * @param result codec of its result; null for none
@@ -64,10 +62,7 @@ public sealed interface BeanMethod {
     /**
      * A method that changes nothing.
      *
-     * @param where bean and method
-     * @param invoker how to invoke it
      * @param timeout own deadline; null for the default
-     * @param level what it may not miss
      * @param maxStaleness how old the state may be; null unless its level is BOUNDED
      * @param result codec of its result; null for none
      */

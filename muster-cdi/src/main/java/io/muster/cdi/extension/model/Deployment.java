@@ -10,7 +10,6 @@ import java.util.TreeMap;
 /**
  * The immutable model of a validated application.
  *
- * @param config the configuration
  * @param beans the replicated beans, ordered by group and name
  */
 public record Deployment(MusterConfig config, List<ReplicatedBean<?>> beans) {
@@ -18,7 +17,6 @@ public record Deployment(MusterConfig config, List<ReplicatedBean<?>> beans) {
         beans = List.copyOf(beans);
     }
 
-    /** The beans by their classes. */
     public Map<Class<?>, ReplicatedBean<?>> byClass() {
         Map<Class<?>, ReplicatedBean<?>> byClass = new LinkedHashMap<>();
         beans.forEach(bean -> byClass.put(bean.javaClass(), bean));

@@ -15,17 +15,17 @@ public final class Problems {
 
     private final TreeSet<Problem> found = new TreeSet<>();
 
-    /** Something that stops the deployment. */
+    /** Reports a problem that stops the deployment. */
     public void error(int number, String where, String what) {
         found.add(new Problem(number, false, where, what));
     }
 
-    /** Something that deserves a line in the log. */
+    /** Reports a problem that is only logged. */
     public void warning(int number, String where, String what) {
         found.add(new Problem(number, true, where, what));
     }
 
-    /** What reading the configuration found. */
+    /** Adds the errors and warnings of the configuration. */
     public void add(MusterConfig.Reading reading) {
         for (MusterConfig.Problem problem : reading.errors()) {
             error(number(problem), problem.key(), problem.text());
@@ -39,12 +39,11 @@ public final class Problems {
         return Integer.parseInt(problem.code().substring(PREFIX));
     }
 
-    /** What does not stop the deployment. */
     public List<String> warnings() {
         return found.stream().filter(Problem::warning).map(Problem::toString).toList();
     }
 
-    /** The exception that lists all mistakes; empty if the deployment may go on. */
+    /** Returns the exception that lists all errors, or empty if the deployment can continue. */
     public Optional<DeploymentRejectedException> rejection() {
         List<String> errors = found.stream()
                 .filter(problem -> !problem.warning())

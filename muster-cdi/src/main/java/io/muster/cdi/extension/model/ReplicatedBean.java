@@ -63,7 +63,6 @@ public final class ReplicatedBean<T> {
         return name;
     }
 
-    /** Name of its group. */
     public String group() {
         return group;
     }
@@ -73,7 +72,7 @@ public final class ReplicatedBean<T> {
         return state;
     }
 
-    /** How it carries what its transient fields hold; null if it does not. */
+    /** Returns the methods that save and restore the transient fields, or null if the bean has none. */
     public @Nullable SnapshotMethods own() {
         return own;
     }
@@ -83,7 +82,7 @@ public final class ReplicatedBean<T> {
         return batchHook;
     }
 
-    /** The methods that the router takes, in no order. */
+    /** Returns the routed methods, in no particular order. */
     public Iterable<BeanMethod> methods() {
         return methods.values();
     }

@@ -76,7 +76,8 @@ final class BeanState {
         }
         fields.read(in);
         if (own != null) {
-            // an older build has written none: what the method makes of the other fields is made all the same
+            // An older build wrote no parts. The restore method still runs, because it may derive data from other
+            // fields.
             load(form == WITH_PARTS ? in : new Unpacker(blank));
         } else if (form == WITH_PARTS && !in.nil()) {
             throw new IllegalStateException("bean " + name + " contains data written by a @Snapshot method, but this"
@@ -84,7 +85,7 @@ final class BeanState {
         }
     }
 
-    /** Brings back the state that the bean had at first. */
+    /** Restores the initial state of the bean. */
     void reset() {
         fields.reset();
         load(new Unpacker(blank));

@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  * that lacks one of them is older and could drop state, so it refuses the snapshot.
  */
 public final class BeanStateMachine implements CommandHandler {
-    /** Of what is written here; a time was the first number once. */
+    /** The version of the state's encoding. The oldest encoding has the log time in its place. */
     private static final int FORM = 2;
-    /** Stands before the commands; no bean is named so. */
+    /** The marker before the list of commands. It cannot be the name of a bean. */
     private static final String COMMANDS = "";
 
     private final Object node;
@@ -55,7 +55,7 @@ public final class BeanStateMachine implements CommandHandler {
     private final List<ReplicatedBean<?>> hooked;
     private final ReplicaInstances plain;
     private final EventQueue events;
-    /** By name of the bean. */
+    /** The state of each bean, by bean name. */
     private final SortedMap<String, BeanState> states = new TreeMap<>();
     /** Names of all commands that were ever applied, by number. */
     private final Map<Integer, String> applied = new ConcurrentHashMap<>();
@@ -292,7 +292,7 @@ public final class BeanStateMachine implements CommandHandler {
         try {
             return bean.state().digest(plain.of(bean));
         } catch (NotEncodableException e) {
-            // A cycle, say. It is there on every replica alike, and no reason to stop one.
+            // A value that cannot be encoded, such as a cycle, exists on every replica and must not halt one.
             return e.path().hashCode();
         }
     }

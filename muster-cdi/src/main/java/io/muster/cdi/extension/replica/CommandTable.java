@@ -52,8 +52,7 @@ public final class CommandTable {
     /**
      * A command read from the log.
      *
-     * @param command what it calls
-     * @param arguments decoded arguments, with room for the context at the end if the method takes it
+     * @param arguments the decoded arguments, with a free last element if the method takes the context
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Call(Command command, @Nullable Object[] arguments) {}
@@ -86,7 +85,7 @@ public final class CommandTable {
         return out;
     }
 
-    /** The bytes of a call. */
+    /** Encodes a call as a command. */
     public static byte[] encode(ReplicatedBean<?> bean, WriteMethod method, @Nullable Object[] arguments) {
         @Nullable Object[] given = arguments;
         if (method.takesContext()) {
@@ -100,7 +99,7 @@ public final class CommandTable {
     }
 
     /**
-     * The call behind the bytes.
+     * Decodes a command.
      *
      * @throws CommandRejectedException if no build can have written them
      * @throws IllegalStateException if this build does not know the command, or cannot read it: a replica must not
@@ -130,7 +129,7 @@ public final class CommandTable {
         return command;
     }
 
-    /** What to do about a write that is not here. */
+    /** Returns the advice for a command that this build does not have. */
     String unknown(String bean, String id) {
         boolean known = commands.keySet().stream().anyMatch(key -> key.bean().equals(bean));
         return "which this build does not know: deploy the build that wrote it, or "
@@ -178,7 +177,7 @@ public final class CommandTable {
         return key(new Unpacker(command)).toString();
     }
 
-    /** By which the members compare their builds. */
+    /** Returns the number of a command, with which members compare the commands of their builds. */
     int number(String name) {
         CRC32C sum = new CRC32C();
         sum.update((group + "/" + name).getBytes(StandardCharsets.UTF_8));

@@ -90,8 +90,8 @@ public final class ReplicaInstances {
     }
 
     /**
-     * Checks that everything can be injected, as the container does for its own beans, and that replicated beans which
-     * come in under another type than their class, an interface say, come in as they must.
+     * Validates the injection points, as the container does for its own beans. Also checks the replicated beans that
+     * are injected by an interface or superclass.
      */
     public static void validate(
             ReplicatedBean<?> bean,
@@ -108,7 +108,7 @@ public final class ReplicaInstances {
         }
     }
 
-    /** Fills all instances, and runs their {@code @PostConstruct} when each of them may call all others. */
+    /** Injects all instances, and only then runs their {@code @PostConstruct} methods, which may call each other. */
     public void inject() {
         made.values().forEach(one -> one.inject(byClass));
         made.values().forEach(Made::ready);

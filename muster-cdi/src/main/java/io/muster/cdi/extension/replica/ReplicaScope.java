@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * directly. The deterministic sources take time and randomness from it.
  *
  * @param node the owning node; several deployments may share a process
- * @param group name of the group
  * @param context context of the entry being applied; null in a read
  * @param time log time of that entry; in a read, of the last applied entry
  */
@@ -26,12 +25,12 @@ public record ReplicaScope(
         Object run() throws Throwable;
     }
 
-    /** The turn of the calling thread; null if it has none. */
+    /** Returns the scope of the calling thread, or null. */
     public static @Nullable ReplicaScope current() {
         return CURRENT.get();
     }
 
-    /** Runs {@code body} as this turn. */
+    /** Runs {@code body} in this scope. */
     public @Nullable Object run(Body body) throws Throwable {
         ReplicaScope outer = CURRENT.get();
         CURRENT.set(this);
@@ -43,18 +42,18 @@ public record ReplicaScope(
         }
     }
 
-    /** Whether this turn is an apply. */
+    /** Returns whether this is the scope of an apply, and not of a read. */
     public boolean applies() {
         return context != null;
     }
 
     /** The context of the entry that the calling thread applies. */
     static ApplyContext applying(String what) {
-        ReplicaScope turn = CURRENT.get();
-        ApplyContext context = turn == null ? null : turn.context();
+        ReplicaScope scope = CURRENT.get();
+        ApplyContext context = scope == null ? null : scope.context();
         if (context == null) {
             throw new IllegalStateException(what + " works only while a @Write is applied: "
-                    + (turn == null
+                    + (scope == null
                             ? "this is not inside a replicated bean"
                             : "a read would return different values on each node"));
         }

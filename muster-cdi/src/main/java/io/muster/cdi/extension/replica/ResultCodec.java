@@ -44,7 +44,7 @@ public final class ResultCodec {
         }
     }
 
-    /** Encodes what a method returned; a stage is opened first. */
+    /** Encodes a method's return value, or the value of the stage that it returned. */
     static byte[] value(WriteMethod method, @Nullable Object returned) {
         Object value = returned;
         if (returned instanceof CompletionStage<?> stage && method.invoker().isAsync()) {
@@ -82,9 +82,8 @@ public final class ResultCodec {
     }
 
     /**
-     * Decodes what a write gave.
+     * Decodes the outcome of a write, and returns its value.
      *
-     * @return the value
      * @throws Throwable what the method threw, under its own type when that can be rebuilt
      */
     public static @Nullable Object open(WriteMethod method, byte[] outcome, long index) throws Throwable {

@@ -66,9 +66,9 @@ public final class CallRouter {
         if (bean == null || method == null) {
             return call.proceed();
         }
-        ReplicaScope turn = ReplicaScope.current();
-        if (turn != null && turn.node() == identity) {
-            checkInside(turn, bean, method);
+        ReplicaScope scope = ReplicaScope.current();
+        if (scope != null && scope.node() == identity) {
+            checkInside(scope, bean, method);
             if (method instanceof WriteMethod) {
                 Objects.requireNonNull(machines.get(bean.group())).beforeWrite(bean);
             }
@@ -81,14 +81,14 @@ public final class CallRouter {
     }
 
     /** A call through a facade from inside an apply or a read, for example by way of a bean that is not replicated. */
-    private static void checkInside(ReplicaScope turn, ReplicatedBean<?> bean, BeanMethod method) {
-        if (!turn.group().equals(bean.group())) {
+    private static void checkInside(ReplicaScope scope, ReplicatedBean<?> bean, BeanMethod method) {
+        if (!scope.group().equals(bean.group())) {
             throw new IllegalStateException("MUSTER-1114 " + method.where() + " of group " + bean.group()
-                    + " was called inside group " + turn.group()
+                    + " was called inside group " + scope.group()
                     + ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
                     + " beans in one group");
         }
-        if (!turn.applies() && method instanceof WriteMethod) {
+        if (!scope.applies() && method instanceof WriteMethod) {
             throw new IllegalStateException("MUSTER-1105 " + method.where()
                     + " was called inside a read: it would change this replica only. Make the caller a @Write");
         }
@@ -254,9 +254,10 @@ public final class CallRouter {
             throw new IllegalStateException("no state machine for group " + group.name());
         }
         return group.read(options, () -> {
-            ReplicaScope turn = new ReplicaScope(identity, group.name(), null, machine.lastTime());
+            ReplicaScope scope = new ReplicaScope(identity, group.name(), null, machine.lastTime());
             try {
-                return new Answer(turn.run(() -> copied(method, method.invoker().invoke(target, arguments))), null);
+                return new Answer(
+                        scope.run(() -> copied(method, method.invoker().invoke(target, arguments))), null);
             } catch (Throwable e) {
                 return new Answer(null, e);
             }

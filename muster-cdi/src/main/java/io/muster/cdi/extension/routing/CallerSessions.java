@@ -70,20 +70,20 @@ public final class CallerSessions implements ClientSession, RequestSession {
     @Override
     public ClientSession resume(String text) {
         ClientSession own = own();
-        ClientSession brought = ClientSession.begin();
-        brought.join(text);
-        if (!brought.tokens().isEmpty()) {
-            check(brought);
+        ClientSession resumed = ClientSession.begin();
+        resumed.join(text);
+        if (!resumed.tokens().isEmpty()) {
+            check(resumed);
             if (own == null) {
                 throw new IllegalStateException("no request is active, and the session shared outside"
                         + " requests cannot accept a token. Put @ActivateRequestContext on the method");
             }
-            brought.tokens().forEach(own::saw);
+            resumed.tokens().forEach(own::saw);
         }
-        return own == null ? brought : own;
+        return own == null ? resumed : own;
     }
 
-    private void check(ClientSession brought) {
+    private void check(ClientSession resumed) {
         MusterNode running;
         try {
             running = node.get();
@@ -91,11 +91,11 @@ public final class CallerSessions implements ClientSession, RequestSession {
             // A later read reports the failure. A request without reads is not affected by the position.
             return;
         }
-        for (SessionToken token : brought.tokens()) {
+        for (SessionToken token : resumed.tokens()) {
             // An unknown group may run on members with a newer version, so its position is kept unchecked.
             if (running.groups().contains(token.group())) {
                 // This throws if the position belongs to another cluster.
-                running.group(token.group()).in(brought);
+                running.group(token.group()).in(resumed);
             }
         }
     }

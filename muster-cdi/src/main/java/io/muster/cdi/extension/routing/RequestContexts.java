@@ -34,7 +34,7 @@ final class RequestContexts {
         }
     }
 
-    /** Null outside of requests. */
+    /** Returns the active request context, or null outside a request. */
     @Nullable
     Context current() {
         if (!mayBeActive()) {
@@ -55,7 +55,7 @@ final class RequestContexts {
         try {
             return (boolean) known.invokeExact(RequestScoped.class);
         } catch (Throwable e) {
-            // then the standard way will tell
+            // The caller then falls back to the standard lookup.
             return true;
         }
     }

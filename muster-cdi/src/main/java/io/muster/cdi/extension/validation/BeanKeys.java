@@ -29,8 +29,8 @@ final class BeanKeys {
     private final Problems problems;
 
     /**
-     * Where keys of beans come from. Values are asked for by name, since a source may know a name in another spelling
-     * only: environment variables do.
+     * The source of the bean keys. Values are looked up by name, because a source such as the environment may list a
+     * key in another spelling.
      *
      * @param names all keys of beans that are set, as far as sources list them
      * @param value the value of a key, null if it is not set

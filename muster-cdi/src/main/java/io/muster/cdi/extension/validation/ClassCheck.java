@@ -68,7 +68,7 @@ final class ClassCheck {
         this.where = javaClass.getSimpleName();
     }
 
-    /** Whether the class can be looked into any further. */
+    /** Runs the checks, and returns whether the class is valid enough for further analysis. */
     boolean run(Set<Class<?>> replicated) {
         if (!kind()) {
             return false;

@@ -30,7 +30,7 @@ final class CodeWalk {
     private final Set<Class<?>> unreadable = new HashSet<>();
 
     /**
-     * One thing that reachable code does.
+     * A store, call or instantiation in reachable code.
      *
      * @param in class whose code it is
      * @param type class that it refers to
@@ -39,14 +39,14 @@ final class CodeWalk {
     record Step(Class<?> in, Class<?> type, ClassFile.Use use) {}
 
     /**
-     * What was found.
+     * The result of a walk.
      *
      * @param steps stores, calls and instantiations in code that can be reached
      * @param complete false if the search was cut, or a class file could not be read
      */
     record Reach(List<Step> steps, boolean complete) {}
 
-    /** Decides about a call whether its target's code is looked into. */
+    /** Decides whether the walk enters the target of a call. */
     interface Follows {
         boolean follow(Step call);
     }

@@ -53,7 +53,7 @@ public final class DeploymentReader {
     }
 
     /**
-     * Reads everything.
+     * Validates the configuration and all classes.
      *
      * @param types the replicated classes
      * @param bystanders other classes of the application: subclasses of replicated ones
@@ -91,8 +91,8 @@ public final class DeploymentReader {
     }
 
     /**
-     * The names that are set. Some sources give names of environment variables in dots as well, and what a container
-     * platform puts there, {@code MUSTER_SERVICE_HOST} say, is no key of ours.
+     * Returns the names that are set. Leaves out the dotted spellings that some sources list for environment variables,
+     * because a platform's variable such as {@code MUSTER_SERVICE_HOST} is not a key.
      */
     private Set<String> names() {
         Set<String> names = new TreeSet<>();
@@ -132,7 +132,10 @@ public final class DeploymentReader {
         }
     }
 
-    /** An expression without a value counts as not set, too, and without its peers a node is a cluster of its own. */
+    /**
+     * Reports an expression that has no value. The key would count as unset, and a node without its peers forms a
+     * separate cluster.
+     */
     private void checkExpression(String key, @Nullable ConfigValue known) {
         String raw = known == null ? null : known.getRawValue();
         if (known != null && raw != null && raw.contains("${") && known.getValue() == null) {
@@ -201,7 +204,7 @@ public final class DeploymentReader {
         }
     }
 
-    /** What one group applies must not depend on another group: their entries have no common order. */
+    /** Reports dependencies between beans of different groups, whose entries have no common order. */
     private void checkGroups(List<ReplicatedBean<?>> beans) {
         Map<Class<?>, ReplicatedBean<?>> byClass = new HashMap<>();
         beans.forEach(bean -> byClass.put(bean.javaClass(), bean));

@@ -79,7 +79,9 @@ final class StateReader {
         };
     }
 
-    /** A final field of an immutable type is no state; then its value has to be in the code, not made at a start. */
+    /**
+     * Checks that a final field of an immutable type is a compile-time constant, because it is not part of the state.
+     */
     private void checkConstant(String id, Field field) {
         try {
             if (!code.file(field.getDeclaringClass()).constantFields().contains(field.getName())) {
