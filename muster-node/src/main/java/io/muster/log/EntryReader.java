@@ -131,7 +131,7 @@ final class EntryReader {
     /**
      * Closes the cached segment file if its number is below {@code before}, because such segments are being removed.
      */
-    void leave(int before) {
+    void releaseBefore(int before) {
         if (coldSegment < before) {
             close();
         }

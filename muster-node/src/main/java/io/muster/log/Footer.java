@@ -134,7 +134,7 @@ final class Footer {
     }
 
     /** Creates the exception for a footer that does not match its segment. */
-    static LogDamagedException lie(Segment segment, Link next) {
+    static LogDamagedException mismatch(Segment segment, Link next) {
         return new LogDamagedException(
                 segment.name(),
                 segment.header().limit(),

@@ -331,9 +331,9 @@ final class LogRecovery {
             replay.gather(footer);
             return true;
         } catch (InvariantViolation | IllegalArgumentException e) {
-            LogDamagedException lie = Footer.lie(segment, next);
-            lie.initCause(e);
-            throw lie;
+            LogDamagedException mismatch = Footer.mismatch(segment, next);
+            mismatch.initCause(e);
+            throw mismatch;
         }
     }
 
@@ -348,7 +348,7 @@ final class LogRecovery {
         readSealed(at, next, both, window);
         Footer footer = Footer.read(segment, next, window);
         if (footer != null && !footer.matches(draft.finish(next))) {
-            throw Footer.lie(segment, next);
+            throw Footer.mismatch(segment, next);
         }
         int begin = window.find(segment.header().limit(), Footer.HEADER);
         if (footer == null && begin >= 0 && Footer.begins(window.buffer(), begin, segment.header())) {

@@ -62,7 +62,7 @@ final class Sealer {
     }
 
     /** Records the new first segment of the log. Older ones need no verification. */
-    void leave(long firstSeq) {
+    void releaseBefore(long firstSeq) {
         oldest = firstSeq;
     }
 
@@ -155,9 +155,9 @@ final class Sealer {
         if (present == null) {
             write(segment, file, draft);
         } else if (!present.matches(draft)) {
-            LogDamagedException lie = Footer.lie(segment, reading.what.next);
-            distrust(segment);
-            throw latch.trip(segment.name(), segment.header().limit(), lie.what(), lie);
+            LogDamagedException mismatch = Footer.mismatch(segment, reading.what.next);
+            removeFooter(segment);
+            throw latch.trip(segment.name(), segment.header().limit(), mismatch.what(), mismatch);
         }
     }
 
@@ -183,12 +183,12 @@ final class Sealer {
         if (isReleased(segment)) {
             return true;
         }
-        distrust(segment);
+        removeFooter(segment);
         throw damage;
     }
 
     /** Removes a footer durably, so that every start reads the whole segment. Any thread may call this. */
-    void distrust(Segment segment) {
+    void removeFooter(Segment segment) {
         SegmentHeader header = segment.header();
         int at = header.limit();
         try (LogDevice.File file = files.open(segment.name())) {

@@ -167,17 +167,17 @@ public final class SegmentedLog implements LogStore {
                 entries += list.size();
             }
             case Write.SaveHardState save -> {
-                ByteBuffer target = room(LocalRecord.HARDSTATE_BYTES);
+                ByteBuffer target = reserve(LocalRecord.HARDSTATE_BYTES);
                 groups.open(id).state.harden(save.state());
                 LocalRecord.putHardState(save.state(), id, target);
             }
             case Write.TruncateSuffix truncate -> {
-                ByteBuffer target = room(LocalRecord.TRUNCATE_BYTES);
+                ByteBuffer target = reserve(LocalRecord.TRUNCATE_BYTES);
                 groups.open(id).truncate(truncate.from());
                 LocalRecord.putTruncation(truncate.from(), truncate.term(), id, target);
             }
             case Write.CompactPrefix compact -> {
-                ByteBuffer target = room(LocalRecord.COMPACT_BYTES);
+                ByteBuffer target = reserve(LocalRecord.COMPACT_BYTES);
                 groups.open(id).startAt(compact.base());
                 LocalRecord.putCompaction(compact.base(), id, target);
                 releaseSegments();
@@ -192,7 +192,7 @@ public final class SegmentedLog implements LogStore {
             return;
         }
         try {
-            ByteBuffer target = room(LocalRecord.DROP_BYTES);
+            ByteBuffer target = reserve(LocalRecord.DROP_BYTES);
             groups.drop(group);
             LocalRecord.putDrop(group, target);
             releaseSegments();
@@ -203,7 +203,7 @@ public final class SegmentedLog implements LogStore {
     }
 
     private void append(int id, Entry entry) {
-        ByteBuffer target = room(RecordFormat.sizeOf(entry));
+        ByteBuffer target = reserve(RecordFormat.sizeOf(entry));
         Groups.Group group = groups.open(id);
         group.append(entry.index(), entry.term(), chain.last(), writer.place());
         if (entry.kind() == EntryKind.CONFIG) {
@@ -212,7 +212,7 @@ public final class SegmentedLog implements LogStore {
         RecordFormat.put(entry, id, target);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer reserve(int bytes) {
         if (!writer.fits(bytes)) {
             roll();
         } else if (writer.imageBytes() + bytes > BatchWriter.IMAGE_BYTES_MAX) {
@@ -302,8 +302,8 @@ public final class SegmentedLog implements LogStore {
         }
         // The newest checkpoint is durable now, so no recovery needs older segments.
         if (neededFrom > chain.first()) {
-            reader.leave(neededFrom);
-            sealer.leave(chain.segment(neededFrom).seq());
+            reader.releaseBefore(neededFrom);
+            sealer.releaseBefore(chain.segment(neededFrom).seq());
             pool.recycle(chain.dropBefore(neededFrom));
         }
     }
@@ -360,7 +360,7 @@ public final class SegmentedLog implements LogStore {
         Segment segment = reader.segment();
         LogFailedException failure = latch.trip(segment.name(), offset, what, cause);
         if (segment.seq() != writer.segment().segmentSeq()) {
-            sealer.distrust(segment);
+            sealer.removeFooter(segment);
         }
         return failure;
     }

@@ -47,7 +47,7 @@ final class SegmentsTest {
 
     /** The next segment's checkpoint must not include the record that did not fit this segment. */
     @Test
-    void aSegmentMayEndBeforeAHardState() {
+    void aHardStateThatTriggersARolloverIsRecoveredCorrectly() {
         List<Write> unit = new ArrayList<>();
         for (int term = 1; term <= 2_000; term++) {
             unit.add(Logs.vote(1, term, term, 3));
@@ -65,7 +65,7 @@ final class SegmentsTest {
 
     /** The fuzzer cannot detect this, because it does not measure direct memory. */
     @Test
-    void aLengthBeyondTheEndOfASegmentCostsNoMemory() {
+    void aReadBeyondTheEndOfASegmentAllocatesAtMostTheFileSize() {
         Logs.open(device).close();
         try (LogDevice.File file = device.open("log/" + device.list("log").getFirst())) {
             Window window = new Window(file, 512);
