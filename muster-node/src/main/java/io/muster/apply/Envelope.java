@@ -179,18 +179,6 @@ public final class Envelope {
     }
 
     /**
-     * Stamps the leader's clock into a copy of an envelope. A copy, since the caller keeps the envelope for retries
-     * while an earlier proposal of it may be on its way to disk.
-     *
-     * @param envelope from {@link #command} or {@link #open}, perhaps through the wire
-     * @param millis clock of the leader, ms since 1970
-     * @return what to propose
-     */
-    public static Payload stamped(byte[] envelope, long millis) {
-        return stamp(envelope.clone(), millis);
-    }
-
-    /**
      * Writes the leader's time, in milliseconds since the epoch, into an envelope and returns the payload to propose.
      * The payload takes ownership of the array.
      */

@@ -39,8 +39,8 @@ public final class ReplicatedState {
     private final String name;
     private final long groupSeed;
     private final CommandHandler handler;
-    private final Sessions sessions;
-    private final IdempotencyKeys keys;
+    final Sessions sessions;
+    final IdempotencyKeys keys;
 
     private long applied;
     private long logMillis;
@@ -336,19 +336,9 @@ public final class ReplicatedState {
         return sessions.size();
     }
 
-    /** Returns the number of stored idempotency keys. */
-    public int keptKeys() {
-        return keys.size();
-    }
-
     /** Returns the number of duplicate commands that got a stored result. */
     public long duplicates() {
         return duplicates;
-    }
-
-    /** Returns the estimated bytes of the deduplication tables. */
-    public long keptBytes() {
-        return sessions.bytes() + keys.bytes();
     }
 
     /**

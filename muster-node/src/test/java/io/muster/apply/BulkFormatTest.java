@@ -59,10 +59,10 @@ class BulkFormatTest {
     @Test
     void aSnapshotRecordsThatABulkWriteWasApplied() throws IOException {
         ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
-        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 1_000, 0), 1)));
+        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 1_000, 0), 1)));
         assertFalse(reloaded(state).hasAppliedBulk());
         byte[] bulk = envelope(BulkFormat.pack(List.of(new byte[1])));
-        state.apply(new Entry(2, 1, EntryKind.COMMAND, Envelope.stamped(bulk, 2)));
+        state.apply(new Entry(2, 1, EntryKind.COMMAND, Envelope.stamp(bulk, 2)));
         assertTrue(reloaded(state).hasAppliedBulk());
         assertEquals(state.digest(), reloaded(state).digest());
     }

@@ -99,14 +99,19 @@ public final class EnvelopeFuzz {
         Envelope.Command command = Envelope.decodeCommand(Payload.wrap(envelope));
         assertEquals(command.id(), Envelope.commandId(envelope));
         byte[] again = Envelope.command(command.id(), command.ackBelow(), command.key(), command.bytes());
-        assertEquals(Payload.wrap(envelope), Envelope.stamped(again, command.millis()), "the only bytes that say this");
+        assertEquals(
+                Payload.wrap(envelope),
+                Envelope.stamp(again.clone(), command.millis()),
+                "the only bytes that say this");
     }
 
     private static void demandBounded(ReplicatedState state, int largest) {
         // sessions and keys keep their newest result however large it is, and a key takes two bytes a character
         long most = LIMITS.resultBytes() + LIMITS.keyBytes() + 3L * largest;
         assertTrue(state.openSessions() <= LIMITS.sessions(), () -> state.openSessions() + " sessions");
-        assertTrue(state.keptBytes() >= 0 && state.keptBytes() <= most, () -> state.keptBytes() + " bytes kept");
+        assertTrue(
+                Journal.tableBytes(state) >= 0 && Journal.tableBytes(state) <= most,
+                () -> Journal.tableBytes(state) + " bytes kept");
     }
 
     /** Returns the seed inputs: single entries and whole session histories. */
@@ -147,7 +152,7 @@ public final class EnvelopeFuzz {
     }
 
     private static byte[] entry(EntryKind kind, byte[] envelope, long millis) {
-        Payload stamped = Envelope.stamped(envelope, millis);
+        Payload stamped = Envelope.stamp(envelope.clone(), millis);
         ByteBuffer bytes = ByteBuffer.allocate(3 + stamped.size());
         bytes.put((byte) KINDS.indexOf(kind)).putShort((short) stamped.size());
         stamped.putInto(bytes);

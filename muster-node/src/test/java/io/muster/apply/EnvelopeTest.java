@@ -2,7 +2,6 @@ package io.muster.apply;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,24 +25,24 @@ class EnvelopeTest {
         assertEquals(
                 "00000000000000ff" + "01" + "01" + "0000000000001122" + "0000000000000033" + "0000000000000021"
                         + "0000000000000044" + "00000055" + "03" + "6bc3a9" + "010203",
-                hex(Envelope.stamped(envelope, 0xff)));
+                hex(Envelope.stamp(envelope, 0xff)));
         assertEquals(
                 "0000000000000000" + "01" + "00" + "0000000000001122" + "0000000000000033" + "0000000000000000"
                         + "010203",
-                hex(Envelope.stamped(Envelope.command(ID, 0, null, COMMAND), 0)));
+                hex(Envelope.stamp(Envelope.command(ID, 0, null, COMMAND), 0)));
     }
 
     @Test
     void sessionEnvelopesHaveAStableByteLayout() {
         assertEquals(
                 "0000000000000007" + "01" + "01" + "0000000000001122" + "0000000000000099" + "0000000000000088",
-                hex(Envelope.stamped(Envelope.open(0x1122, 0x99, 0x88), 7)));
+                hex(Envelope.stamp(Envelope.open(0x1122, 0x99, 0x88), 7)));
     }
 
     @Test
     void envelopesRoundTrip() {
         Envelope.Key key = new Envelope.Key("x".repeat(255), Long.MAX_VALUE, Integer.MAX_VALUE);
-        Payload payload = Envelope.stamped(Envelope.command(ID, 0x33, key, COMMAND), Long.MAX_VALUE);
+        Payload payload = Envelope.stamp(Envelope.command(ID, 0x33, key, COMMAND), Long.MAX_VALUE);
         Envelope.Command read = Envelope.decodeCommand(payload);
         assertEquals(ID, read.id());
         assertEquals(0x33, read.ackBelow());
@@ -56,7 +55,7 @@ class EnvelopeTest {
         assertNull(plain.key());
         assertEquals(0, plain.bytes().length);
         assertEquals(
-                new Envelope.Open(5, 9, 77, 6), Envelope.decodeSession(Envelope.stamped(Envelope.open(9, 77, 6), 5)));
+                new Envelope.Open(5, 9, 77, 6), Envelope.decodeSession(Envelope.stamp(Envelope.open(9, 77, 6), 5)));
     }
 
     @Test
@@ -68,21 +67,16 @@ class EnvelopeTest {
     }
 
     @Test
-    void stampingDoesNotModifyTheEnvelopeThatRetriesReuse() {
+    void stampingSetsTheTimeAndClampsItAtTheEpoch() {
         byte[] envelope = Envelope.command(ID, 0, null, COMMAND);
-        byte[] before = envelope.clone();
-        Payload first = Envelope.stamped(envelope, 1);
-        Payload second = Envelope.stamped(envelope, 2);
-        assertArrayEquals(before, envelope);
-        assertNotSame(first, second);
-        assertEquals(1, Envelope.decodeCommand(first).millis());
-        assertEquals(2, Envelope.decodeCommand(second).millis());
-        assertEquals(0, Envelope.decodeCommand(Envelope.stamped(envelope, -5)).millis(), "a clock before 1970");
+        assertEquals(
+                2, Envelope.decodeCommand(Envelope.stamp(envelope.clone(), 2)).millis());
+        assertEquals(0, Envelope.decodeCommand(Envelope.stamp(envelope, -5)).millis());
     }
 
     @Test
     void changingTheCommandIdKeepsTheKeyAndThePayload() {
-        byte[] envelope = Envelope.stamped(Envelope.command(ID, 5, new Envelope.Key("k", 1, 1), COMMAND), 99)
+        byte[] envelope = Envelope.stamp(Envelope.command(ID, 5, new Envelope.Key("k", 1, 1), COMMAND), 99)
                 .toArray();
         Envelope.Command rebound =
                 Envelope.decodeCommand(Payload.wrap(Envelope.rebound(envelope, new CommandId(8, 9), 3)));

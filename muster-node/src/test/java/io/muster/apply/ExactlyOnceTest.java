@@ -67,28 +67,28 @@ class ExactlyOnceTest {
                 long known = state.applied() - random.nextInt(1 + (int) Math.min(50, state.applied()));
                 opens.add(Envelope.open(1 + opens.size(), 20_000, known));
                 sequences[opens.size()] = 1;
-                apply(state, log, EntryKind.SESSION, Envelope.stamped(opens.get(opens.size() - 1), clock), null);
+                apply(state, log, EntryKind.SESSION, stampCopy(opens.getLast(), clock), null);
             } else if (die < 6) {
                 byte[] late = opens.get(random.nextInt(opens.size()));
-                apply(state, log, EntryKind.SESSION, Envelope.stamped(late, clock), null);
+                apply(state, log, EntryKind.SESSION, stampCopy(late, clock), null);
             } else if (die < 60 || calls.isEmpty()) {
                 int session = 1 + random.nextInt(Math.max(0, opens.size() - 10), opens.size());
                 Call call = newCall(random, session, sequences);
                 calls.add(call);
                 if (random.nextInt(10) > 0) {
-                    apply(state, log, EntryKind.COMMAND, Envelope.stamped(call.envelope(), clock), call);
+                    apply(state, log, EntryKind.COMMAND, stampCopy(call.envelope(), clock), call);
                 }
             } else {
                 int newest = calls.size() - 1;
                 Call call = calls.get(newest - (int) (newest * Math.pow(random.nextDouble(), 6)));
-                apply(state, log, EntryKind.COMMAND, Envelope.stamped(call.envelope(), clock), call);
+                apply(state, log, EntryKind.COMMAND, stampCopy(call.envelope(), clock), call);
             }
         }
         assertTrue(effects.size() > STEPS / 10, effects.size() + " effects");
         assertTrue(state.duplicates() > STEPS / 50, state.duplicates() + " duplicates");
         assertTrue(neverApplied.size() > 10, neverApplied.size() + " definite failures");
         assertTrue(state.openSessions() <= 8, state.openSessions() + " sessions");
-        assertTrue(state.keptBytes() <= 16_000, state.keptBytes() + " bytes");
+        assertTrue(Journal.tableBytes(state) <= 16_000, Journal.tableBytes(state) + " bytes");
         replayAgrees(log, limits, state);
     }
 
@@ -149,6 +149,11 @@ class ExactlyOnceTest {
         log.forEach(replica::apply);
         assertEquals(state.digest(), replica.digest());
         assertEquals(state.logTime(), replica.logTime());
-        assertEquals(state.keptBytes(), replica.keptBytes());
+        assertEquals(Journal.tableBytes(state), Journal.tableBytes(replica));
+    }
+
+    /** Stamps a copy, because the history proposes the same envelope again while the log keeps the earlier entry. */
+    private static Payload stampCopy(byte[] envelope, long millis) {
+        return Envelope.stamp(envelope.clone(), millis);
     }
 }

@@ -83,7 +83,7 @@ final class Journal implements CommandHandler {
     }
 
     Applied open(long session, long timeout, long born) {
-        return append(EntryKind.SESSION, Envelope.stamped(Envelope.open(session, timeout, born), now));
+        return append(EntryKind.SESSION, Envelope.stamp(Envelope.open(session, timeout, born), now));
     }
 
     Applied write(long session, long sequence, String command) {
@@ -93,7 +93,7 @@ final class Journal implements CommandHandler {
     Applied write(long session, long sequence, long ackBelow, Envelope.@Nullable Key key, String command) {
         byte[] envelope = Envelope.command(
                 new CommandId(session, sequence), ackBelow, key, command.getBytes(StandardCharsets.UTF_8));
-        return append(EntryKind.COMMAND, Envelope.stamped(envelope, now));
+        return append(EntryKind.COMMAND, Envelope.stamp(envelope, now));
     }
 
     static Envelope.Key key(String value) {
@@ -102,5 +102,10 @@ final class Journal implements CommandHandler {
 
     static String text(Applied applied) {
         return new String(applied.result(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the estimated size of a state's session and idempotency key tables. */
+    static long tableBytes(ReplicatedState state) {
+        return state.sessions.bytes() + state.keys.bytes();
     }
 }

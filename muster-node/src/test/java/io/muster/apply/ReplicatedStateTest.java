@@ -127,9 +127,9 @@ class ReplicatedStateTest {
                 return stateDigest;
             }
         });
-        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 1000, 0), 1)));
+        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 1000, 0), 1)));
         byte[] command = Envelope.command(new CommandId(7, 1), 0, null, new byte[3]);
-        state.apply(new Entry(2, 1, EntryKind.COMMAND, Envelope.stamped(command, 1)));
+        state.apply(new Entry(2, 1, EntryKind.COMMAND, Envelope.stamp(command, 1)));
         return state.digest();
     }
 

@@ -66,7 +66,7 @@ class SavedStateTest {
                 boolean again = sessions > 0 && random.nextInt(3) == 0;
                 int session = again || sessions == sequences.length - 1 ? 1 + random.nextInt(sessions) : ++sessions;
                 byte[] open = Envelope.open(session, 20_000, again ? 0 : index - 1);
-                return new Entry(index, 1, EntryKind.SESSION, Envelope.stamped(open, clock));
+                return new Entry(index, 1, EntryKind.SESSION, Envelope.stamp(open.clone(), clock));
             }
             if (die < 6) {
                 return new Entry(index, 1, EntryKind.NOOP, Payload.EMPTY);
@@ -79,7 +79,7 @@ class SavedStateTest {
             Envelope.Key key = random.nextInt(4) == 0 ? new Envelope.Key("k" + random.nextInt(30), 30_000, 15) : null;
             byte[] text = ("c" + random.nextInt(9)).getBytes(StandardCharsets.UTF_8);
             byte[] envelope = Envelope.command(new CommandId(session, sequence), sequence - 10, key, text);
-            return new Entry(index, 1, EntryKind.COMMAND, Envelope.stamped(envelope, clock));
+            return new Entry(index, 1, EntryKind.COMMAND, Envelope.stamp(envelope.clone(), clock));
         }
     }
 
@@ -116,7 +116,7 @@ class SavedStateTest {
                 assertEquals(original.applied(), restored.applied());
             }
         }
-        assertEquals(original.keptBytes(), restored.keptBytes());
+        assertEquals(Journal.tableBytes(original), Journal.tableBytes(restored));
         assertEquals(original.duplicates(), restored.duplicates());
         assertTrue(restores > 20, restores + " restores");
         for (Applied.Kind kind : Applied.Kind.values()) {

@@ -64,18 +64,18 @@ class SessionsTest {
     void aCommandOfAnUnknownSessionIsNotApplied() {
         assertEquals(Applied.Kind.SESSION_UNKNOWN, journal.write(7, 1, "add").kind());
         assertEquals(List.of(), journal.reached);
-        assertEquals(0, journal.state.keptBytes());
+        assertEquals(0, Journal.tableBytes(journal.state));
     }
 
     @Test
     void acknowledgedResultsAreDroppedAndTheirCommandsAreStale() {
         journal.open(7);
-        long empty = journal.state.keptBytes();
+        long empty = Journal.tableBytes(journal.state);
         journal.write(7, 1, "a");
         journal.write(7, 2, "b");
-        long two = journal.state.keptBytes();
+        long two = Journal.tableBytes(journal.state);
         journal.write(7, 3, 3, null, "c");
-        assertTrue(journal.state.keptBytes() < two && journal.state.keptBytes() > empty);
+        assertTrue(Journal.tableBytes(journal.state) < two && Journal.tableBytes(journal.state) > empty);
         assertEquals(Applied.Kind.STALE, journal.write(7, 2, "b").kind());
         assertEquals(Applied.Kind.DUPLICATE, journal.write(7, 3, "c").kind());
         assertEquals(List.of("a", "b", "c"), journal.reached);
@@ -102,7 +102,7 @@ class SessionsTest {
         String large = "x".repeat(400);
         for (int i = 1; i <= 5; i++) {
             small.write(7, i, large);
-            assertTrue(small.state.keptBytes() <= 1000, "kept " + small.state.keptBytes());
+            assertTrue(Journal.tableBytes(small.state) <= 1000, "kept " + Journal.tableBytes(small.state));
         }
         assertEquals(Applied.Kind.DUPLICATE, small.write(7, 5, large).kind());
         assertEquals(Applied.Kind.STALE, small.write(7, 1, large).kind());
@@ -118,7 +118,7 @@ class SessionsTest {
             small.now++;
             small.write(session, 1, "x".repeat(400));
         }
-        assertTrue(small.state.keptBytes() <= 1500, "kept " + small.state.keptBytes());
+        assertTrue(Journal.tableBytes(small.state) <= 1500, "kept " + Journal.tableBytes(small.state));
         assertEquals(Applied.Kind.SESSION_UNKNOWN, small.write(1, 1, "again").kind());
         assertEquals(Applied.Kind.DUPLICATE, small.write(5, 1, "again").kind());
     }

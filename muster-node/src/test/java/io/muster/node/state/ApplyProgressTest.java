@@ -99,10 +99,10 @@ class ApplyProgressTest {
 
     private static List<Entry> commands() {
         List<Entry> log = new ArrayList<>();
-        log.add(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 60_000, 0), 1)));
+        log.add(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 60_000, 0), 1)));
         for (int i = 1; i <= COMMANDS; i++) {
             byte[] command = Envelope.command(new CommandId(7, i), 0, null, new byte[] {1});
-            log.add(new Entry(i + 1, 1, EntryKind.COMMAND, Envelope.stamped(command, i)));
+            log.add(new Entry(i + 1, 1, EntryKind.COMMAND, Envelope.stamp(command, i)));
         }
         return log;
     }

@@ -47,10 +47,10 @@ class PublishedStateRaceTest {
 
     private static List<Entry> log() {
         List<Entry> log = new ArrayList<>();
-        log.add(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 60_000, 0), 1)));
+        log.add(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 60_000, 0), 1)));
         for (int i = 1; i <= COMMANDS; i++) {
             byte[] envelope = Envelope.command(new CommandId(7, i), 0, null, new byte[] {(byte) i});
-            log.add(new Entry(i + 1, 1, EntryKind.COMMAND, Envelope.stamped(envelope, i)));
+            log.add(new Entry(i + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, i)));
         }
         return log;
     }

@@ -42,8 +42,9 @@ final class Residue {
     private static List<String> sessionsAndKeys(Group group, Instant since) {
         ReplicatedState state = (ReplicatedState) field(field(group, "state"), "state");
         List<String> found = new ArrayList<>();
-        if (state.keptKeys() > 0) {
-            found.add(state.keptKeys() + " idempotency keys");
+        int keys = ((Map<?, ?>) field(field(state, "keys"), "keys")).size();
+        if (keys > 0) {
+            found.add(keys + " idempotency keys");
         }
         ((Map<?, ?>) field(field(state, "sessions"), "open")).forEach((id, session) -> {
             if ((long) field(session, "expiresAt") < since.toEpochMilli()) {

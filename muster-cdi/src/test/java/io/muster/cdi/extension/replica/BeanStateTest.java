@@ -215,7 +215,7 @@ class BeanStateTest {
         ReplicatedState original = new ReplicatedState("default", steady.machine());
         Replica moving = Replica.of(Shop.class, Journal.class);
         ReplicatedState restored = new ReplicatedState("default", moving.machine());
-        Entry open = new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 1_000_000, 0), 1));
+        Entry open = new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 1_000_000, 0), 1));
         original.apply(open);
         restored.apply(open);
         for (int index = 2; index < 1500; index++) {
@@ -228,7 +228,7 @@ class BeanStateTest {
                     };
             long sequence = Math.max(1, index - random.nextInt(3));
             byte[] envelope = Envelope.command(new CommandId(7, sequence), 0, null, command);
-            Entry entry = new Entry(index, 1, EntryKind.COMMAND, Envelope.stamped(envelope, index * 50L));
+            Entry entry = new Entry(index, 1, EntryKind.COMMAND, Envelope.stamp(envelope, index * 50L));
             Applied expected = original.apply(entry);
             Applied found = restored.apply(entry);
             assertEquals(expected.toString(), found.toString());
@@ -251,10 +251,10 @@ class BeanStateTest {
         Replica newer = Replica.of(Journal.class);
         ReplicatedState state = new ReplicatedState("default", newer.machine());
         byte[] command = newer.command("notes", "note(String)", "x");
-        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamped(Envelope.open(7, 1_000_000, 0), 1)));
+        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, 1_000_000, 0), 1)));
         byte[] before = saved(state);
         state.apply(new Entry(
-                2, 1, EntryKind.COMMAND, Envelope.stamped(Envelope.command(new CommandId(7, 1), 0, null, command), 2)));
+                2, 1, EntryKind.COMMAND, Envelope.stamp(Envelope.command(new CommandId(7, 1), 0, null, command), 2)));
         byte[] after = saved(state);
 
         Replica older = Replica.of(Later.Journal.class);
