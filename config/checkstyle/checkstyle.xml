@@ -30,7 +30,7 @@
   <module name="TreeWalker">
     <module name="IllegalTokenText">
       <property name="tokens" value="IDENT"/>
-      <property name="format" value="^(passport|bell|door|courier|diary|life|lives)$"/>
+      <property name="format" value="^(passport|bell|door|courier|diary|life|lives|wish|born|brought|nobody|whoever)$"/>
       <property name="message" value="Retired name. Use one that states the job, such as signal or incarnation."/>
     </module>
     <module name="MethodLength">

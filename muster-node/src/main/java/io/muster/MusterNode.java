@@ -535,11 +535,11 @@ public final class MusterNode implements AutoCloseable {
         /**
          * Sets a custom storage for the log, the snapshots or the files of the node.
          *
-         * @param brought the storage that replaces all or part of the standard storage
+         * @param custom the storage that replaces all or part of the standard storage
          * @return this builder
          */
-        public Builder storage(Storage brought) {
-            storage = brought;
+        public Builder storage(Storage custom) {
+            storage = custom;
             return this;
         }
 

@@ -50,7 +50,7 @@ public final class Envelope {
     private static final int ACK = 26;
     private static final int COMMAND = 34;
     private static final int TIMEOUT = 18;
-    private static final int BORN = 26;
+    private static final int CHOSEN_AT = 26;
     private static final int SESSION_BYTES = 34;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] NO_KEY = {};
@@ -107,9 +107,9 @@ public final class Envelope {
      * @param millis the leader's time, in milliseconds since the epoch
      * @param session the session id, which the client chose at random
      * @param timeoutMillis idle time after which the session may expire
-     * @param born an index that the client knew to be committed when it chose the session id
+     * @param chosenAt an index that the client knew to be committed when it chose the session id
      */
-    record Open(long millis, long session, long timeoutMillis, long born) {}
+    record Open(long millis, long session, long timeoutMillis, long chosenAt) {}
 
     /**
      * Wraps a copy of a command in an envelope that has no timestamp yet.
@@ -154,19 +154,20 @@ public final class Envelope {
      * Creates the envelope that opens or renews a session. Repeating it is harmless.
      *
      * <p>An evicted session is never reopened, however late a duplicate OPEN arrives, because a duplicate command would
-     * then be applied again. Replicas detect this by {@code born}: after an eviction, they refuse every session whose
-     * {@code born} is not higher. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore draws another id
-     * and a newer index, preferably that of the answer.
+     * then be applied again. Replicas detect this by {@code chosenAt}: after an eviction, they refuse every session
+     * whose {@code chosenAt} is not higher. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore draws
+     * another id and a newer index, preferably that of the answer.
      *
      * @param session the positive session id, which the client chose at random
      * @param timeoutMillis the idle time after which it may expire, in log time
-     * @param born an index that the client knew to be committed when it chose the id, or 0; the same for all retries
+     * @param chosenAt an index that the client knew to be committed when it chose the id, or 0; the same for all
+     *     retries
      * @return an envelope that has no timestamp yet
      */
-    public static byte[] open(long session, long timeoutMillis, long born) {
-        if (session < 1 || timeoutMillis < 1 || born < 0) {
+    public static byte[] open(long session, long timeoutMillis, long chosenAt) {
+        if (session < 1 || timeoutMillis < 1 || chosenAt < 0) {
             throw new IllegalArgumentException("session " + session + " with timeout " + timeoutMillis + " ms, born at "
-                    + born + ": the first two must be positive, the last not negative");
+                    + chosenAt + ": the first two must be positive, the last not negative");
         }
         return ByteBuffer.allocate(SESSION_BYTES)
                 .putLong(0)
@@ -174,7 +175,7 @@ public final class Envelope {
                 .put(OPEN)
                 .putLong(session)
                 .putLong(timeoutMillis)
-                .putLong(born)
+                .putLong(chosenAt)
                 .array();
     }
 
@@ -277,12 +278,12 @@ public final class Envelope {
         head(in, SESSION_BYTES);
         long session = in.getLong(SESSION);
         long timeout = in.getLong(TIMEOUT);
-        long born = in.getLong(BORN);
-        if (in.limit() != SESSION_BYTES || in.get(FLAGS) != OPEN || session < 1 || timeout < 1 || born < 0) {
+        long chosenAt = in.getLong(CHOSEN_AT);
+        if (in.limit() != SESSION_BYTES || in.get(FLAGS) != OPEN || session < 1 || timeout < 1 || chosenAt < 0) {
             throw new MalformedEnvelopeException("session " + session + ", operation " + in.get(FLAGS) + ", timeout "
-                    + timeout + ", born " + born + ", " + in.limit() + " bytes");
+                    + timeout + ", born " + chosenAt + ", " + in.limit() + " bytes");
         }
-        return new Open(in.getLong(TIME), session, timeout, born);
+        return new Open(in.getLong(TIME), session, timeout, chosenAt);
     }
 
     private static void head(ByteBuffer in, int least) {

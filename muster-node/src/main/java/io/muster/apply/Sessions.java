@@ -24,7 +24,7 @@ final class Sessions {
     /** A client session, with its stored results and its expiry time. */
     static final class Session {
         private final long id;
-        private final long born;
+        private final long chosenAt;
         private final Results<Stored> results;
         /** The lowest sequence number that may have a stored result. Lower ones were acknowledged or evicted. */
         private long floor = 1;
@@ -39,15 +39,15 @@ final class Sessions {
 
         private long bytes;
 
-        private Session(long id, long born, Results<Stored> results) {
+        private Session(long id, long chosenAt, Results<Stored> results) {
             this.id = id;
-            this.born = born;
+            this.chosenAt = chosenAt;
             this.results = results;
         }
 
         /** Copies the session for a snapshot. The results are immutable and shared. */
         private Session copy() {
-            Session copy = new Session(id, born, results.copy());
+            Session copy = new Session(id, chosenAt, results.copy());
             copy.floor = floor;
             copy.timeout = timeout;
             copy.expiresAt = expiresAt;
@@ -56,7 +56,7 @@ final class Sessions {
 
         private void write(Packer out) {
             out.integer(id);
-            out.integer(born);
+            out.integer(chosenAt);
             out.integer(floor);
             out.integer(timeout);
             out.integer(expiresAt);
@@ -85,9 +85,10 @@ final class Sessions {
             Comparator.<Session>comparingLong(s -> s.queuedAt).thenComparingLong(s -> s.id));
     private long bytes;
     /**
-     * The lowest creation index ({@code born}) that a new session may have. It exceeds that of every evicted session.
+     * The lowest creation index ({@code chosenAt}) that a new session may have. It exceeds that of every evicted
+     * session.
      */
-    private long bornMin;
+    private long chosenAtMin;
     /** The session of the previous command, cached because consecutive commands usually share a session. */
     private @Nullable Session lastActive;
 
@@ -111,10 +112,10 @@ final class Sessions {
         long timeoutMillis = command.timeoutMillis();
         Session session = open.get(command.session());
         if (session == null) {
-            if (command.born() < bornMin || command.born() >= index) {
+            if (command.chosenAt() < chosenAtMin || command.chosenAt() >= index) {
                 return false;
             }
-            session = new Session(command.session(), command.born(), new Results<>());
+            session = new Session(command.session(), command.chosenAt(), new Results<>());
             session.expiresAt = later(now, timeoutMillis);
             open.put(session.id, session);
             requeue(session);
@@ -224,16 +225,16 @@ final class Sessions {
         open.remove(session.id);
         lastActive = null;
         bytes -= session.bytes;
-        bornMin = Math.max(bornMin, session.born + 1);
+        chosenAtMin = Math.max(chosenAtMin, session.chosenAt + 1);
     }
 
     /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
     Consumer<Packer> freeze() {
-        long born = bornMin;
+        long chosenAt = chosenAtMin;
         List<Session> copies = new ArrayList<>(open.size());
         open.values().forEach(session -> copies.add(session.copy()));
         return out -> {
-            out.integer(born);
+            out.integer(chosenAt);
             out.integer(copies.size());
             copies.forEach(session -> session.write(out));
         };
@@ -241,7 +242,7 @@ final class Sessions {
 
     /** Restores this table, which must be empty, from a snapshot. */
     void read(Unpacker in) {
-        bornMin = in.integer();
+        chosenAtMin = in.integer();
         long count = in.integer();
         for (long i = 0; i < count; i++) {
             Session session = new Session(in.integer(), in.integer(), new Results<>());

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *  section  = str name, int version, content
  *
  *  "log"      1  str group, int applied index, int log time in ms, int fingerprint, int duplicates
- *  "sessions" 1  int born min, int count, count times:
- *                  int id, int born, int floor, int timeout in ms, int expires at, int results, each:
+ *  "sessions" 1  int least chosen at, int count, count times:
+ *                  int id, int chosen at, int floor, int timeout in ms, int expires at, int results, each:
  *                    int sequence, answer
  *  "keys"     1  int count, count times, the oldest first:
  *                  str key, bin hash of the command, int expires at, answer

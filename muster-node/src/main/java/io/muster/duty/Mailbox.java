@@ -64,9 +64,9 @@ public final class Mailbox<T extends Mailbox.Item> {
      * @return false if the mailbox is full or closed, in which case the item was not added
      */
     public boolean offer(T item) {
-        boolean taken = leave(item);
+        boolean taken = offerWithoutWaking(item);
         if (taken) {
-            signal.ring();
+            signal.wakeIfWaiting();
         }
         return taken;
     }
@@ -77,7 +77,7 @@ public final class Mailbox<T extends Mailbox.Item> {
      * @param item the item, which belongs to the consumer if it is accepted
      * @return false if the mailbox is full or closed, in which case the item was not added
      */
-    public boolean leave(T item) {
+    public boolean offerWithoutWaking(T item) {
         Item self = item;
         while (true) {
             Item seen = top;
@@ -93,9 +93,9 @@ public final class Mailbox<T extends Mailbox.Item> {
         }
     }
 
-    /** Wakes the consumer for items that {@link #leave} has added. */
-    public void ring() {
-        signal.ring();
+    /** Wakes the consumer for items that {@link #offerWithoutWaking} has added. */
+    public void wakeIfWaiting() {
+        signal.wakeIfWaiting();
     }
 
     /**

@@ -50,7 +50,7 @@ public final class WakeSignal {
     }
 
     /** Wakes the owner if it is waiting. Producers call this after they have added work. */
-    public void ring() {
+    public void wakeIfWaiting() {
         if (sleeping.get() && sleeping.compareAndSet(true, false)) {
             wake();
         }

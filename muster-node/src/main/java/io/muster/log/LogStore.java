@@ -36,7 +36,7 @@ public interface LogStore extends AutoCloseable {
      * Writes a batch for any number of groups, in list order. Nothing is durable until {@link #force} returns. After a
      * crash, any prefix of the records may remain, but never a record without those before it.
      *
-     * @param unit what to write; an empty list does nothing
+     * @param writes what to write; an empty list does nothing
      * @throws IllegalArgumentException if an entry is larger than this log can hold; nothing was written
      * @throws io.muster.raft.InvariantViolation if a write does not continue its group: a gap, a lower term, a second
      *     vote in a term, a truncation at or below the commit hint or the base, or a lower base. The log is unusable
@@ -45,7 +45,7 @@ public interface LogStore extends AutoCloseable {
      *     Nothing else may be written until a retry with the same batch succeeds; the retry resumes after that prefix
      * @throws LogFailedException if storage failed, now or before
      */
-    void write(List<Write> unit);
+    void write(List<Write> writes);
 
     /**
      * Removes a group: {@link #groups} omits it, and its entries no longer retain space. A later write recreates the

@@ -65,14 +65,14 @@ public final class MemoryLog implements LogStore {
     }
 
     @Override
-    public void write(List<Write> unit) {
+    public void write(List<Write> writes) {
         checkOpen();
-        if (unit.isEmpty()) {
+        if (writes.isEmpty()) {
             return;
         }
         usable = false;
         long entries = 0;
-        for (Write write : unit) {
+        for (Write write : writes) {
             Group group = groups.computeIfAbsent(write.group(), id -> new Group());
             switch (write) {
                 case Write.Append append -> {
@@ -87,7 +87,15 @@ public final class MemoryLog implements LogStore {
         usable = true;
         LogStats old = stats;
         stats = new LogStats(
-                old.units() + 1, old.writes() + unit.size(), old.entries() + entries, 0, 0, 0, 0, 0, old.entriesRead());
+                old.units() + 1,
+                old.writes() + writes.size(),
+                old.entries() + entries,
+                0,
+                0,
+                0,
+                0,
+                0,
+                old.entriesRead());
     }
 
     @Override

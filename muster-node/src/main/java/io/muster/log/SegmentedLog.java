@@ -124,18 +124,18 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
-    public void write(List<Write> unit) {
+    public void write(List<Write> writeBatch) {
         checkUsable();
-        if (unit.isEmpty()) {
+        if (writeBatch.isEmpty()) {
             return;
         }
-        long bytes = capacity.checkedSize(unit);
+        long bytes = capacity.checkedSize(writeBatch);
         try {
             if (writesDone == 0 && entriesDone == 0 && !fitsHere(bytes) && capacity.fitsNewSegment(bytes)) {
                 roll();
             }
-            for (; writesDone < unit.size(); writesDone++) {
-                encode(unit.get(writesDone));
+            for (; writesDone < writeBatch.size(); writesDone++) {
+                encode(writeBatch.get(writesDone));
             }
             writesDone = 0;
             writer.flush();
@@ -149,7 +149,7 @@ public final class SegmentedLog implements LogStore {
             throw e;
         }
         units++;
-        writes += unit.size();
+        writes += writeBatch.size();
         publish();
     }
 

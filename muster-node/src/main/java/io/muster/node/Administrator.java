@@ -159,17 +159,17 @@ final class Administrator implements Administration {
         AdminRequest adminRequest = AdminRequest.members(changes);
         // Static groups come first, including the catalog, so that groups created later start with the new members.
         boolean earlier = begun;
-        for (LocalGroup unit : parts.table().commonGroups()) {
-            repeatUntil(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
+        for (LocalGroup localGroup : parts.table().commonGroups()) {
+            repeatUntil(localGroup, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
-        for (LocalGroup unit : parts.groups().values()) {
+        for (LocalGroup localGroup : parts.groups().values()) {
             // Groups of which this node is not a member follow the catalog by themselves.
-            if (parts.table().staticGroups().containsValue(unit) || hasLeft(unit)) {
+            if (parts.table().staticGroups().containsValue(localGroup) || hasLeft(localGroup)) {
                 continue;
             }
             try {
-                repeatUntil(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
+                repeatUntil(localGroup, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
             } catch (GroupException deleted) {
                 LOG.log(Level.DEBUG, "the group was deleted during the change", deleted);
             }
@@ -208,16 +208,16 @@ final class Administrator implements Administration {
         long deadline = deadline(timeout);
         mover.checkRemovable(old);
         boolean needsAdding = parts.groups().values().stream()
-                .anyMatch(unit -> !unit.driver().placement().placed() && !votes(unit, id));
+                .anyMatch(localGroup -> !localGroup.driver().placement().placed() && !votes(localGroup, id));
         if (needsAdding) {
             change(List.of(MemberChange.addLearner(id, address)), deadline, false);
         }
         change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, needsAdding);
     }
 
-    private static boolean votes(LocalGroup unit, String id) {
+    private static boolean votes(LocalGroup localGroup, String id) {
         Membership.Member member =
-                unit.driver().snapshot().status().membership().member(NodeKey.of(id));
+                localGroup.driver().snapshot().status().membership().member(NodeKey.of(id));
         return member != null && member.standing() == Standing.VOTER;
     }
 
@@ -234,14 +234,14 @@ final class Administrator implements Administration {
 
     @Override
     public void stepDown(String group, Duration timeout) {
-        LocalGroup unit = localGroup(group);
-        if (!unit.handle().isLocal()) {
-            mover.transfer(unit, 0, timeout);
+        LocalGroup localGroup = localGroup(group);
+        if (!localGroup.handle().isLocal()) {
+            mover.transfer(localGroup, 0, timeout);
             return;
         }
-        long present = unit.driver().snapshot().status().leader();
+        long present = localGroup.driver().snapshot().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
-        repeatUntil(unit, AdminRequest.leader(0), another, deadline(timeout), false);
+        repeatUntil(localGroup, AdminRequest.leader(0), another, deadline(timeout), false);
     }
 
     private LocalGroup localGroup(String group) {
@@ -255,35 +255,39 @@ final class Administrator implements Administration {
      * @param earlier whether the same change has begun in other groups
      */
     private void repeatUntil(
-            LocalGroup unit, AdminRequest adminRequest, Predicate<Status> fulfilled, long deadline, boolean earlier) {
+            LocalGroup localGroup,
+            AdminRequest adminRequest,
+            Predicate<Status> fulfilled,
+            long deadline,
+            boolean earlier) {
         MusterException refusal = null;
         boolean begun = earlier;
         boolean heard = adminRequest.changes().isEmpty();
         long askAt = parts.environment().nanoTime();
         long lastAt = deadline - Math.min(RETRY_MARGIN_NANOS, (deadline - askAt) / 4);
-        long known = known(unit, adminRequest, deadline, begun);
+        long known = known(localGroup, adminRequest, deadline, begun);
         while (true) {
-            boolean so = isFulfilled(unit.driver().snapshot().status(), known, fulfilled);
-            if (so && (heard || leaves(unit, adminRequest))) {
+            boolean so = isFulfilled(localGroup.driver().snapshot().status(), known, fulfilled);
+            if (so && (heard || leaves(localGroup, adminRequest))) {
                 return;
             }
-            String name = unit.handle().name();
-            if (!unit.equals(parts.groups().get(name))) {
+            String name = localGroup.handle().name();
+            if (!localGroup.equals(parts.groups().get(name))) {
                 throw GroupLifetime.deleted(name, null);
             }
             long now = parts.environment().nanoTime();
-            if (parts.isAbandoned(unit)) {
-                throw unfinished(unit, refusal);
+            if (parts.isAbandoned(localGroup)) {
+                throw unfinished(localGroup, refusal);
             }
             if (deadline - now <= 0) {
-                throw refusal == null || begun || so ? unfinished(unit, refusal) : refusal;
+                throw refusal == null || begun || so ? unfinished(localGroup, refusal) : refusal;
             }
             if (askAt - now <= 0 && (refusal == null || lastAt - now > 0)) {
-                Reply reply = ask(unit, adminRequest, deadline - now);
+                Reply reply = ask(localGroup, adminRequest, deadline - now);
                 refusal = reply.refusal();
                 begun |= refusal == null;
                 if (refusal != null && !refusal.retryable()) {
-                    throw begun && !(refusal instanceof GroupException) ? unfinished(unit, refusal) : refusal;
+                    throw begun && !(refusal instanceof GroupException) ? unfinished(localGroup, refusal) : refusal;
                 }
                 long pause = reply.heard() && refusal == null
                         ? parts.config().timing().electionTimeout().toNanos()
@@ -292,13 +296,13 @@ final class Administrator implements Administration {
                 if (reply.heard() && refusal == null && !heard) {
                     heard = true;
                     // Earlier changes are committed by now, but this node may not have applied them.
-                    known = known(unit, adminRequest, deadline, true);
+                    known = known(localGroup, adminRequest, deadline, true);
                     continue;
                 }
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw begun
-                        ? unfinished(unit, null)
+                        ? unfinished(localGroup, null)
                         : new CallInterruptedException("a change of members or leader", null);
             }
             parts.environment().park(this, POLL_NANOS);
@@ -311,24 +315,24 @@ final class Administrator implements Administration {
      *
      * @param begun whether the change may have begun, in which case no failure is definite
      */
-    private long known(LocalGroup unit, AdminRequest adminRequest, long deadline, boolean begun) {
+    private long known(LocalGroup localGroup, AdminRequest adminRequest, long deadline, boolean begun) {
         long timeoutNanos = parts.config().timing().electionTimeout().toNanos();
         while (true) {
             long left = Math.max(0, deadline - parts.environment().nanoTime());
             try {
-                unit.handle().catchUp(Duration.ofNanos(Math.min(left, timeoutNanos)));
-                return unit.state().applied();
+                localGroup.handle().catchUp(Duration.ofNanos(Math.min(left, timeoutNanos)));
+                return localGroup.state().applied();
             } catch (CallInterruptedException e) {
-                throw begun ? unfinished(unit, null) : e;
+                throw begun ? unfinished(localGroup, null) : e;
             } catch (NoQuorumException | ReadTimeoutException e) {
-                if (leaves(unit, adminRequest)) {
-                    return unit.state().applied();
+                if (leaves(localGroup, adminRequest)) {
+                    return localGroup.state().applied();
                 }
-                left = parts.isAbandoned(unit) ? 0 : left;
-                if (begun && (left <= timeoutNanos || hasLeft(unit))) {
-                    throw unfinished(unit, null);
+                left = parts.isAbandoned(localGroup) ? 0 : left;
+                if (begun && (left <= timeoutNanos || hasLeft(localGroup))) {
+                    throw unfinished(localGroup, null);
                 }
-                if (hasLeft(unit)) {
+                if (hasLeft(localGroup)) {
                     throw new MembershipException(
                             MembershipException.Reason.IMPOSSIBLE,
                             "node '" + parts.config().node().id() + "' is no longer a member: call a member instead");
@@ -340,32 +344,33 @@ final class Administrator implements Administration {
         }
     }
 
-    private boolean hasLeft(LocalGroup unit) {
-        Membership members = unit.driver().snapshot().status().committed();
+    private boolean hasLeft(LocalGroup localGroup) {
+        Membership members = localGroup.driver().snapshot().status().committed();
         return !members.members().isEmpty()
                 && members.member(NodeKey.of(parts.config().node().id())) == null;
     }
 
     /** Returns whether the request removes this node and the removal is complete. */
-    private boolean leaves(LocalGroup unit, AdminRequest adminRequest) {
+    private boolean leaves(LocalGroup localGroup, AdminRequest adminRequest) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
-        return adminRequest.changes().contains(own) && hasLeft(unit);
+        return adminRequest.changes().contains(own) && hasLeft(localGroup);
     }
 
     private static boolean isFulfilled(Status seen, long known, Predicate<Status> fulfilled) {
         return seen.applied() >= known && fulfilled.test(seen);
     }
 
-    private static MembershipException unfinished(LocalGroup unit, @Nullable MusterException refusal) {
+    private static MembershipException unfinished(LocalGroup localGroup, @Nullable MusterException refusal) {
         return new MembershipException(
                 MembershipException.Reason.UNFINISHED,
                 "the change may have begun and has not completed; the members are "
-                        + MemberInfo.names(unit.driver().snapshot().status().membership())
+                        + MemberInfo.names(
+                                localGroup.driver().snapshot().status().membership())
                         + "; repeat the call to complete it"
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }
 
-    private Reply ask(LocalGroup unit, AdminRequest adminRequest, long nanos) {
+    private Reply ask(LocalGroup localGroup, AdminRequest adminRequest, long nanos) {
         CallFuture<Boolean> begun = new CallFuture<>(parts.environment());
         MembershipCoordinator.Answer answer = refusal -> {
             if (refusal == null) {
@@ -375,7 +380,7 @@ final class Administrator implements Administration {
             }
         };
         if (parts.health().failure() != null
-                || !loop.offer(new Request.Run(() -> unit.driver().ask(adminRequest, answer)))) {
+                || !loop.offer(new Request.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
             return new Reply(true, parts.health().refusal(null));
         }
         try {

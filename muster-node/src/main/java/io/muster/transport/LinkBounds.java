@@ -20,9 +20,9 @@ public record LinkBounds(
 
     /** Checks that the bounds are positive and fit each other. */
     public LinkBounds {
-        if (outboxBytes < FrameLimits.ROOM || connections < 1 || greeting < 1 || greetingPerAddress < 1) {
+        if (outboxBytes < FrameLimits.OVERHEAD_BYTES || connections < 1 || greeting < 1 || greetingPerAddress < 1) {
             throw new IllegalArgumentException("link bounds must be positive, and an outbox must hold "
-                    + FrameLimits.ROOM + " bytes: outbox=" + outboxBytes + " connections=" + connections
+                    + FrameLimits.OVERHEAD_BYTES + " bytes: outbox=" + outboxBytes + " connections=" + connections
                     + " greeting="
                     + greeting + " greetingPerAddress=" + greetingPerAddress);
         }

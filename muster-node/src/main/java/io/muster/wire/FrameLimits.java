@@ -14,7 +14,7 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** The highest configurable frame size, 64 MiB. */
     public static final int FRAME_BYTES_MAX = 64 << 20;
     /** The most bytes that headers add to an entry. */
-    public static final int ROOM = 4 << 10;
+    public static final int OVERHEAD_BYTES = 4 << 10;
     /** The exclusive upper bound of terms and indexes. */
     public static final long NUMBER_LIMIT = 1L << 62;
     /** The maximum amount by which a peer's term may exceed this node's. */
@@ -33,9 +33,9 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
             throw new IllegalArgumentException(
                     "entry limit of " + entryBytes + " bytes is not between 1 and " + RecordFormat.PAYLOAD_MAX);
         }
-        if (frameBytes > FRAME_BYTES_MAX || frameBytes - ROOM < entryBytes) {
+        if (frameBytes > FRAME_BYTES_MAX || frameBytes - OVERHEAD_BYTES < entryBytes) {
             throw new IllegalArgumentException("frame limit of " + frameBytes + " bytes must be at most "
-                    + FRAME_BYTES_MAX + " and hold the largest entry (" + entryBytes + ") and " + ROOM
+                    + FRAME_BYTES_MAX + " and hold the largest entry (" + entryBytes + ") and " + OVERHEAD_BYTES
                     + " bytes of headers");
         }
         if (ownTerm < 0) {

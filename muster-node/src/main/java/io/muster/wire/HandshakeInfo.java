@@ -11,7 +11,7 @@ import java.util.Set;
  * @param starts the number of starts with that directory, including this one; 0 if the node keeps nothing on disk
  * @param address its advertised {@code host:port}, or empty if not reported
  * @param leads its rank as a leader: 0 never, 1 only if no other node leads, and from 2 increasing priority
- * @param wish the role that it requests
+ * @param requestedAdmission the role that it requests
  * @param namedAt the sum over all groups of the indexes of the committed configurations in its log that name this
  *     directory; 0 if none does
  * @param knowsYou in a response: whether the sender knows the requester as a member
@@ -34,7 +34,7 @@ public record HandshakeInfo(
         long starts,
         String address,
         int leads,
-        Wish wish,
+        Admission requestedAdmission,
         long namedAt,
         boolean knowsYou,
         List<String> members,
@@ -57,7 +57,7 @@ public record HandshakeInfo(
     private static final int LABELS_CHARS_MAX = 1024;
 
     /** The membership that a node requests. */
-    public enum Wish {
+    public enum Admission {
         /** No request: the node is a member, or only probes an address. */
         NOTHING(0),
         /** The node asks to join as a learner. */
@@ -76,7 +76,7 @@ public record HandshakeInfo(
 
         private final int code;
 
-        Wish(int code) {
+        Admission(int code) {
             this.code = code;
         }
 
@@ -105,8 +105,8 @@ public record HandshakeInfo(
         }
 
         /** Returns the constant for a wire code, or {@link #NOTHING} if the code is unknown. */
-        static Wish of(long code) {
-            for (Wish each : values()) {
+        static Admission of(long code) {
+            for (Admission each : values()) {
                 if (each.code == code) {
                     return each;
                 }
@@ -117,7 +117,7 @@ public record HandshakeInfo(
 
     /** The value for a node that reports nothing. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
-            0, 0, "", 1, Wish.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
+            0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {

@@ -97,7 +97,7 @@ public final class HelloCodec {
         put(packer, "starts", info.starts());
         put(packer, "at", info.address());
         put(packer, "leads", info.leads());
-        put(packer, "wish", info.wish().code());
+        put(packer, "wish", info.requestedAdmission().code());
         if (info.namedAt() > 0) {
             put(packer, "named", info.namedAt());
         }
@@ -269,7 +269,7 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("starts", 0L),
                 (String) fields.getOrDefault("at", ""),
                 (int) Math.min(Integer.MAX_VALUE, (long) fields.getOrDefault("leads", 1L)),
-                HandshakeInfo.Wish.of((long) fields.getOrDefault("wish", 0L)),
+                HandshakeInfo.Admission.of((long) fields.getOrDefault("wish", 0L)),
                 (long) fields.getOrDefault("named", 0L),
                 (long) fields.getOrDefault("knows", 0L) != 0,
                 (List<String>) fields.getOrDefault("members", List.of()),

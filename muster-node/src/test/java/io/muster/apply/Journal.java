@@ -82,8 +82,8 @@ final class Journal implements CommandHandler {
         return open(session, timeout, state.applied());
     }
 
-    Applied open(long session, long timeout, long born) {
-        return append(EntryKind.SESSION, Envelope.stamp(Envelope.open(session, timeout, born), now));
+    Applied open(long session, long timeout, long chosenAt) {
+        return append(EntryKind.SESSION, Envelope.stamp(Envelope.open(session, timeout, chosenAt), now));
     }
 
     Applied write(long session, long sequence, String command) {

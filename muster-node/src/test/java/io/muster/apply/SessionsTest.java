@@ -201,10 +201,10 @@ class SessionsTest {
         }
         assertEquals(2, small.state.openSessions());
         for (int session = 1; session <= 998; session++) {
-            long born = session - 1L;
+            long chosenAt = session - 1L;
             assertEquals(
                     Applied.Kind.SESSION_UNKNOWN,
-                    small.open(session, MINUTE, born).kind(),
+                    small.open(session, MINUTE, chosenAt).kind(),
                     "session " + session);
         }
         assertEquals("x#1", text(small.write(1000, 1, "x")));

@@ -60,13 +60,13 @@ class MailboxTest {
         signal.wakeBy(() -> woken[0]++);
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 2, signal);
         signal.sleep();
-        assertTrue(mailbox.leave(new Message(0, 0)));
+        assertTrue(mailbox.offerWithoutWaking(new Message(0, 0)));
         assertEquals(0, woken[0]);
         assertFalse(mailbox.isEmpty(), "the last look before the sleep finds it");
-        mailbox.ring();
+        mailbox.wakeIfWaiting();
         assertEquals(1, woken[0]);
         assertTrue(mailbox.offer(new Message(0, 1)));
-        assertFalse(mailbox.leave(new Message(0, 2)));
+        assertFalse(mailbox.offerWithoutWaking(new Message(0, 2)));
         assertEquals(2, mailbox.drain(message -> {}));
     }
 

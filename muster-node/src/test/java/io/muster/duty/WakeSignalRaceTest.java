@@ -74,7 +74,7 @@ class WakeSignalRaceTest {
             }
         }
 
-        void ring() {
+        void wakeIfWaiting() {
             for (int i = 0; i < CHANCES; i++) {
                 work.set(i, 1);
                 woken[i] = sleeping.get(i) == 1;
@@ -90,6 +90,9 @@ class WakeSignalRaceTest {
 
     @Test
     void theHarnessDetectsAMissingFence() {
-        Race.over(Unfenced::new).with(Unfenced::rest).with(Unfenced::ring).isLost(Unfenced::judge);
+        Race.over(Unfenced::new)
+                .with(Unfenced::rest)
+                .with(Unfenced::wakeIfWaiting)
+                .isLost(Unfenced::judge);
     }
 }

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 class LateThreadsTest extends WithCluster {
     private final Journal journal = new Journal();
     private final List<RunningNode> nodes = new ArrayList<>();
-    private final CompletableFuture<Boolean> goOn = soon();
+    private final CompletableFuture<Boolean> recover = soon();
 
     private static <T> CompletableFuture<T> soon() {
         return new CompletableFuture<T>().orTimeout(2, TimeUnit.MINUTES);
@@ -91,7 +91,7 @@ class LateThreadsTest extends WithCluster {
 
     @AfterEach
     void close() {
-        goOn.complete(true);
+        recover.complete(true);
         journal.gate.countDown();
         nodes.forEach(RunningNode::close);
     }
@@ -153,7 +153,7 @@ class LateThreadsTest extends WithCluster {
 
             @Override
             public void park(Object blocker, long nanos) {
-                if (goOn.complete(true)) {
+                if (recover.complete(true)) {
                     page.join().run();
                 }
                 REAL.park(blocker, nanos);
@@ -173,7 +173,7 @@ class LateThreadsTest extends WithCluster {
             @Override
             public Worker worker(Duty duty, WakeSignal wakeSignal, Consumer<Throwable> onFailure) {
                 Worker worker = REAL.worker(duty, wakeSignal, onFailure);
-                return duty instanceof NodeLoop ? after(Worker.class, worker, "start", goOn::join) : worker;
+                return duty instanceof NodeLoop ? after(Worker.class, worker, "start", recover::join) : worker;
             }
         });
         cluster.start(1);

@@ -175,7 +175,8 @@ class SnapshotCrashTest {
                 });
                 if (crashed) {
                     // Crash the resumed download too, until it completes.
-                    while (crashes(disk, random.nextInt(40), keepOf8, store -> goOn(store, all, expected, there[0]))) {
+                    while (crashes(
+                            disk, random.nextInt(40), keepOf8, store -> recover(store, all, expected, there[0]))) {
                         there[0] = 0;
                     }
                 }
@@ -187,7 +188,7 @@ class SnapshotCrashTest {
         }
     }
 
-    private static void goOn(SnapshotStore store, byte[] all, SnapshotContent expected, long there) {
+    private static void recover(SnapshotStore store, byte[] all, SnapshotContent expected, long there) {
         assertEquals(Optional.empty(), store.damage(1));
         if (store.marks(1).getFirst().equals(mark(20))) {
             return;

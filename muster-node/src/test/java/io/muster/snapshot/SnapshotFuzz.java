@@ -49,7 +49,7 @@ public final class SnapshotFuzz {
             if ((flags & PART) == 0) {
                 read(file);
             } else {
-                goOn(file);
+                recover(file);
             }
         });
     }
@@ -100,7 +100,7 @@ public final class SnapshotFuzz {
         return Objects.requireNonNull(disk.files.get(NAME + ".snap"));
     }
 
-    private static void goOn(byte[] file) {
+    private static void recover(byte[] file) {
         ImageDevice disk = new ImageDevice();
         CRC32C crc = new CRC32C();
         crc.update(WHOLE);

@@ -184,7 +184,7 @@ class FrameCodecTest {
 
     @Test
     void entryAboveItsLimitIsRefused() {
-        FrameLimits small = new FrameLimits(FrameLimits.ROOM + 10, 10, 0);
+        FrameLimits small = new FrameLimits(FrameLimits.OVERHEAD_BYTES + 10, 10, 0);
         byte[] frame = Samples.frame("append");
         assertReason(
                 FrameException.Reason.TOO_LARGE,

@@ -108,7 +108,7 @@ class HostileBytesTest {
                 Long.MAX_VALUE,
                 name,
                 Integer.MAX_VALUE,
-                HandshakeInfo.Wish.VOTER_ANEW,
+                HandshakeInfo.Admission.VOTER_ANEW,
                 Long.MAX_VALUE,
                 true,
                 List.of(),

@@ -124,8 +124,8 @@ public final class Samples {
     private static Map<String, byte[]> hellos() {
         Map<String, byte[]> all = new LinkedHashMap<>();
         List<String> two = List.of("h2:9993", "h3:1");
-        HandshakeInfo.Wish vote = HandshakeInfo.Wish.VOTER;
-        HandshakeInfo.Wish none = HandshakeInfo.Wish.NOTHING;
+        HandshakeInfo.Admission vote = HandshakeInfo.Admission.VOTER;
+        HandshakeInfo.Admission none = HandshakeInfo.Admission.NOTHING;
         List<String> no = List.of();
         List<Long> first = List.of();
         Set<Integer> any = Set.of();
@@ -181,7 +181,7 @@ public final class Samples {
                                 4,
                                 "h1:9993",
                                 1,
-                                HandshakeInfo.Wish.NOTHING,
+                                HandshakeInfo.Admission.NOTHING,
                                 0,
                                 false,
                                 List.of(),
@@ -197,7 +197,7 @@ public final class Samples {
     }
 
     private static byte[] hello(long yourData, List<String> labels, List<Long> incarnations, Set<Integer> commands) {
-        HandshakeInfo.Wish none = HandshakeInfo.Wish.NOTHING;
+        HandshakeInfo.Admission none = HandshakeInfo.Admission.NOTHING;
         return hello(
                 FrameKind.HELLO,
                 new HandshakeInfo(

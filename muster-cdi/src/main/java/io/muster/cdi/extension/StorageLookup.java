@@ -33,7 +33,7 @@ final class StorageLookup {
 
     /** The one bean, or the standard storage if there is none. */
     static Storage find(BeanManager container) {
-        Instance<Storage> brought = container.createInstance().select(Storage.class);
-        return brought.isUnsatisfied() ? Storage.STANDARD : brought.get();
+        Instance<Storage> custom = container.createInstance().select(Storage.class);
+        return custom.isUnsatisfied() ? Storage.STANDARD : custom.get();
     }
 }

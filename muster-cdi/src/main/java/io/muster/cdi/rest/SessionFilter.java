@@ -52,16 +52,16 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
     @Override
     public void filter(ContainerRequestContext request) {
         if (carrier != MusterConfig.SessionText.OFF) {
-            String brought = brought(request);
+            String sessionText = sessionText(request);
             // as long as it was not taken; a request that was refused before it came here has none, and keeps its
             // cookie
             request.setProperty(PROPERTY, "");
             // kept for the answer, which may leave on a thread that belongs to no request
-            request.setProperty(PROPERTY, sessions.resume(brought == null ? "" : brought));
+            request.setProperty(PROPERTY, sessions.resume(sessionText == null ? "" : sessionText));
         }
     }
 
-    private @Nullable String brought(ContainerRequestContext request) {
+    private @Nullable String sessionText(ContainerRequestContext request) {
         if (carrier == MusterConfig.SessionText.HEADER) {
             return request.getHeaderString(NAME);
         }
@@ -80,7 +80,7 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
             if (!text.isEmpty()) {
                 response.getHeaders().putSingle(NAME, text);
             }
-        } else if (!text.equals(brought(request) == null ? "" : brought(request))) {
+        } else if (!text.equals(sessionText(request) == null ? "" : sessionText(request))) {
             // a session that was refused has no text: its cookie goes, else the next request would fail as well
             response.getHeaders().add("Set-Cookie", cookie(text, request.getSecurityContext()));
         }

@@ -43,7 +43,7 @@ public final class AutoRepair implements StartupPhase {
     private List<PeerAddress> found = List.of();
     private List<PeerAddress> reported = List.of();
     // The ids of the voters that have confirmed this node's membership in the current round of probes.
-    private final Set<String> well = new TreeSet<>();
+    private final Set<String> healthyPeers = new TreeSet<>();
     private int voters;
     private boolean asked;
     private long askedAt;
@@ -88,7 +88,7 @@ public final class AutoRepair implements StartupPhase {
         }
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0203 node " + config.node().id() + " gets its data from " + well + " again. "
+                () -> "MUSTER-0203 node " + config.node().id() + " gets its data from " + healthyPeers + " again. "
                         + done.findings() + " Check the disk"
                         + done.aside().map(path -> ", then delete " + path).orElse(""));
         return Optional.of(NodeStorage.Origin.joining(cluster));
@@ -99,30 +99,30 @@ public final class AutoRepair implements StartupPhase {
         Set<PeerAddress> all = new LinkedHashSet<>(configured);
         all.addAll(found);
         all.addAll(reported);
-        well.clear();
+        healthyPeers.clear();
         voters = 0;
         transport.peers(List.of());
         transport.peers(List.copyOf(all));
     }
 
     private boolean majorityHasConfirmed() {
-        return voters > 0 && well.size() > voters / 2;
+        return voters > 0 && healthyPeers.size() > voters / 2;
     }
 
     @Override
     public String waitReason() {
         return damage.getMessage() + ". Nothing was changed yet: this node gets its data from the others as soon as a"
-                + " majority of the voters runs without it; running voters that list it as a member: " + well;
+                + " majority of the voters runs without it; running voters that list it as a member: " + healthyPeers;
     }
 
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (who.cluster().equals(cluster)
                 && who.info().knowsYou()
-                && !who.info().wish().again()
+                && !who.info().requestedAdmission().again()
                 && !who.nodeId().equals(config.node().id())) {
             if (who.info().voters() > 0) {
-                well.add(who.nodeId());
+                healthyPeers.add(who.nodeId());
                 voters = Math.max(voters, who.info().voters());
             }
             reported = who.info().members().stream()

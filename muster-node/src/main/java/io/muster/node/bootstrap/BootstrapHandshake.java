@@ -37,10 +37,26 @@ public final class BootstrapHandshake implements HandshakePolicy {
 
     @Override
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
-        HandshakeInfo.Wish wish = bootstraps ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
+        HandshakeInfo.Admission requestedAdmission =
+                bootstraps ? HandshakeInfo.Admission.NOTHING : HandshakeInfo.Admission.LEARNER;
         int voters = bootstraps ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), false, 0);
+                0,
+                0,
+                "",
+                1,
+                requestedAdmission,
+                0,
+                false,
+                List.of(),
+                voters,
+                false,
+                0,
+                labels,
+                List.of(),
+                Set.of(),
+                false,
+                0);
     }
 
     boolean bootstraps() {

@@ -232,7 +232,7 @@ public final class ClusterFormation implements StartupPhase {
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (listed.contains(address)) {
-            boolean bootstraps = !who.info().wish().joins();
+            boolean bootstraps = !who.info().requestedAdmission().joins();
             int counts = bootstraps && !who.cluster().known() ? who.info().voters() : 0;
             Answer before =
                     heard.put(address, new Answer(who.nodeId(), bootstraps, counts, RestoreOffer.of(who) != null, now));

@@ -183,13 +183,13 @@ public final class GroupHandle implements Group {
         refusal = entry.waits
                 ? admission.enter(call.bytes, call.id, call.deadline)
                 : admission.enter(call.bytes, call.id);
-        if (refusal == null && !requests.leave(call)) {
+        if (refusal == null && !requests.offerWithoutWaking(call)) {
             admission.leave(call.bytes);
             refusal = full(call.id);
         }
         if (refusal == null) {
             if (!collectsWrites.getAsBoolean()) {
-                requests.ring();
+                requests.wakeIfWaiting();
             }
             lifetime.answer(call);
         }

@@ -286,9 +286,9 @@ public final class GroupReads {
             throw shut;
         }
         ReadCall call = new ReadCall(group, need, index, mayRun, deadline);
-        if (requests.leave(call)) {
+        if (requests.offerWithoutWaking(call)) {
             if (need != ReadCall.Need.QUORUM || !readLeases.isRoundOpen()) {
-                requests.ring();
+                requests.wakeIfWaiting();
             }
             MusterException gone = lifetime.gone(null);
             if (gone != null) {

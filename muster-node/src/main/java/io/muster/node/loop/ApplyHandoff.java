@@ -35,7 +35,7 @@ final class ApplyHandoff {
 
     void add(List<Entry> entries, @Nullable Waiter[] waiters) {
         sleeping = outlets.applier(group.id());
-        sleeping.leave(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
+        sleeping.offerWithoutWaking(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
     }
 
     /**
@@ -50,7 +50,7 @@ final class ApplyHandoff {
                         || awaited
                         || tick != wokenAt
                         || group.state().notices().isAwaited())) {
-            sleeping.ring();
+            sleeping.wakeIfWaiting();
             sleeping = null;
             wokenAt = tick;
         }

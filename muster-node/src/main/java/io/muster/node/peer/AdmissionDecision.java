@@ -31,7 +31,7 @@ enum AdmissionDecision {
         long key = theirs.key();
         NodeMetadata.Met known = own.met().get(key);
         NodeMetadata.Met now = directoryOf(theirs);
-        boolean quarantined = shown.wish().again();
+        boolean quarantined = shown.requestedAdmission().again();
         if (now.equals(known) && !quarantined) {
             return KNOWN;
         }

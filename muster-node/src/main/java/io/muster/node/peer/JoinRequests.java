@@ -46,8 +46,8 @@ public final class JoinRequests {
                     theirs.nodeId(),
                     shown.address(),
                     shown.data(),
-                    shown.wish().joins(),
-                    shown.wish().votes(),
+                    shown.requestedAdmission().joins(),
+                    shown.requestedAdmission().votes(),
                     lost,
                     now,
                     shown.witness());

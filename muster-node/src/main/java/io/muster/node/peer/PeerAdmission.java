@@ -87,7 +87,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 own.starts(),
                 config.node().advertise(),
                 config.leadership().eagerness(),
-                wish(own),
+                requestedAdmission(own),
                 Math.max(own.namedAt(), logs.name(self, own.data()) ? logs.configured(self) : 0),
                 theirs != null && logs.member(theirs.key()) != null,
                 answers ? fitting(addresses.get()) : List.of(),
@@ -108,23 +108,24 @@ public final class PeerAdmission implements HandshakePolicy {
         return logged == 0 || !metadata.keeps() ? peerRegistry.data(peer) : logged;
     }
 
-    private HandshakeInfo.Wish wish(NodeMetadata own) {
+    private HandshakeInfo.Admission requestedAdmission(NodeMetadata own) {
         boolean votes = config.membership().votes();
         if (own.quarantined()) {
             return logs.any()
-                    ? HandshakeInfo.Wish.AGAIN
-                    : votes ? HandshakeInfo.Wish.VOTER_ANEW : HandshakeInfo.Wish.LEARNER_ANEW;
+                    ? HandshakeInfo.Admission.AGAIN
+                    : votes ? HandshakeInfo.Admission.VOTER_ANEW : HandshakeInfo.Admission.LEARNER_ANEW;
         }
         if (logs.known()) {
-            return HandshakeInfo.Wish.NOTHING;
+            return HandshakeInfo.Admission.NOTHING;
         }
-        return votes ? HandshakeInfo.Wish.VOTER : HandshakeInfo.Wish.LEARNER;
+        return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
     }
 
     /** Returns whether any group has yet to admit this node. The leader of each group must be asked separately. */
     public boolean joins() {
-        HandshakeInfo.Wish wish = wish(metadata.now());
-        return wish == HandshakeInfo.Wish.VOTER || wish == HandshakeInfo.Wish.LEARNER;
+        HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.now());
+        return requestedAdmission == HandshakeInfo.Admission.VOTER
+                || requestedAdmission == HandshakeInfo.Admission.LEARNER;
     }
 
     private static List<String> fitting(List<String> all) {
@@ -231,7 +232,8 @@ public final class PeerAdmission implements HandshakePolicy {
         HandshakeInfo shown = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
         // A removed node may rejoin only with an empty directory. A member's data loss is detected when it connects.
-        boolean wants = shown.wish().joins() && !(member && shown.wish().anew());
+        boolean wants = shown.requestedAdmission().joins()
+                && !(member && shown.requestedAdmission().anew());
         if (wants && shown.data() != 0) {
             NodeMetadata.Met known = metadata.now().met().get(theirs.key());
             if (!member || (known != null && known.data() != shown.data())) {

@@ -241,7 +241,7 @@ public final class PeerRegistry {
     /** Returns whether a peer still considers itself quarantined, so that it would grant no vote. */
     public boolean isQuarantined(long key) {
         HandshakeInfo last = of(key);
-        return last != null && last.wish().again();
+        return last != null && last.requestedAdmission().again();
     }
 
     /** Returns whether a node's settings allow it to become leader; true for a peer that has not connected yet. */

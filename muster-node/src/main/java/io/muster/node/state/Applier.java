@@ -196,8 +196,9 @@ public final class Applier implements Duty {
         long last = task.entries.get(task.entries.size() - 1).index();
         if (rest != null) {
             loop.offer(new LoopEvent.Applied(task.group, last, rest));
-        } else if (loop.leave(new LoopEvent.Applied(task.group, last, List.of())) && task.state.awaited()) {
-            loop.ring();
+        } else if (loop.offerWithoutWaking(new LoopEvent.Applied(task.group, last, List.of()))
+                && task.state.awaited()) {
+            loop.wakeIfWaiting();
         }
         if (task.state.notices().takeAnnouncement()) {
             loop.offer(new LoopEvent.CommitAwaited(task.group));

@@ -105,7 +105,7 @@ public final class ForcedRecovery {
     }
 
     /** Performs the recovery. */
-    public NewCluster goOn(Storage storage, Path directory) {
+    public NewCluster recover(Storage storage, Path directory) {
         LogOwner owner = known.owner();
         UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
         IdentityFile identity =
@@ -127,17 +127,17 @@ public final class ForcedRecovery {
             NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null, () -> {});
             SortedSet<Integer> groups = log.groups();
             groups.addAll(snapshots.groups());
-            List<Write> unit = new ArrayList<>();
+            List<Write> writes = new ArrayList<>();
             long data = metadata.metadata().data();
             Instant now = environment.clock().instant();
-            groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, now, unit)));
+            groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, now, writes)));
             if (kept.stream().allMatch(group -> group.lastIndex() == 0)) {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' holds no entry of any group: take the data of another node");
             }
             Successor successor = known.succeededBy(cluster, environment.clock().millis());
             identity.succeed(successor);
-            log.write(unit);
+            log.write(writes);
             log.force();
             metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of()));
             identity.succeed(successor.completed());
@@ -153,7 +153,7 @@ public final class ForcedRecovery {
         return SegmentedLog.open(device, identity, options, random, environment.clock());
     }
 
-    private Kept leadAlone(int group, Restored held, long data, Instant now, List<Write> unit) {
+    private Kept leadAlone(int group, Restored held, long data, Instant now, List<Write> writes) {
         SnapshotMark snapshot = held.snapshot();
         EntryId last = held.terms().last();
         if (snapshot != null
@@ -161,15 +161,15 @@ public final class ForcedRecovery {
                 && !held.terms().holds(snapshot.last())) {
             // The snapshot was fetched, but the log was not compacted to it yet.
             last = snapshot.last();
-            unit.add(new Write.CompactPrefix(group, 1, last));
+            writes.add(new Write.CompactPrefix(group, 1, last));
         }
         HardState hard = held.hardState();
         long term = termAfter(Math.max(hard.term(), last.term()), now);
         long index = last.index() + 1;
         long self = known.owner().nodeKey();
-        unit.add(new Write.Append(
+        writes.add(new Write.Append(
                 group, 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone(known.owner(), data)))));
-        unit.add(new Write.SaveHardState(group, 3, new HardState(term, self, index)));
+        writes.add(new Write.SaveHardState(group, 3, new HardState(term, self, index)));
         long committed =
                 Math.max(hard.commit(), snapshot == null ? 0 : snapshot.last().index());
         return new Kept(group, last.index(), last.term(), committed);

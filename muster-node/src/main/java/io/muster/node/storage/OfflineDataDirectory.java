@@ -142,7 +142,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                     + " majority of it can come back, confirm it by the words \"" + wanted + "\"");
         }
         try {
-            return new ForcedRecovery(device, known, environment).goOn(storage, directory);
+            return new ForcedRecovery(device, known, environment).recover(storage, directory);
         } catch (UncheckedIOException | LogFailedException e) {
             throw failed(StorageException.Reason.FAILED, "the new cluster is not complete; repeat the call: " + e, e);
         }

@@ -49,7 +49,7 @@ public final class ForwardedWriteReplies {
     }
 
     private void reply(RemoteCall to, int outcome, long index, Payload payload) {
-        boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.ROOM;
+        boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.OVERHEAD_BYTES;
         // The caller retries after a dropped reply. An oversized result would never arrive, so it is reported instead.
         node.send(
                 to.peer(),

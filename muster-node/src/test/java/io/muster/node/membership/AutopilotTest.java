@@ -12,7 +12,7 @@ import io.muster.raft.Membership.Change;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
-import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.HandshakeInfo.Admission;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -67,9 +67,9 @@ class AutopilotTest extends AdmissionFixture {
     void learnerIsPromotedOnlyAfterItHasLeftQuarantine() {
         MemberInfo rising = MemberInfo.of("n2").withData(6).withPromotion(true);
         status = status(naming(6), 3, 3);
-        assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
+        assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));
         assertEquals(Standing.LEARNER, after(Standing.LEARNER, rising).standing());
-        assertNull(answer(n2(6, 1, 100, Wish.NOTHING), false));
+        assertNull(answer(n2(6, 1, 100, Admission.NOTHING), false));
         assertEquals(Standing.VOTER, after(Standing.LEARNER, rising).standing());
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.node.fixture.AdmissionFixture;
 import io.muster.raft.EntryId;
 import io.muster.raft.Message;
-import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.HandshakeInfo.Admission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class IdentityFenceTest extends AdmissionFixture {
     void groupAcceptsAReadmittedMemberDespiteTheStaleLogOfAnotherGroup() {
         assertNull(answer(5, 1, 100));
         status = status(naming(5), 3, 3);
-        assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 9), false));
+        assertNull(answer(n2(6, 1, 101, Admission.NOTHING, 9), false));
         assertTrue(admission.peerRegistry().isAheadOfLog(N2));
 
         IdentityFence ended = fence(1);

@@ -15,7 +15,7 @@ import io.muster.node.storage.InitialVoters;
 import io.muster.raft.EntryId;
 import io.muster.raft.Input;
 import io.muster.raft.Message;
-import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.HandshakeInfo.Admission;
 import io.muster.wire.Hello;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class OnlyVoterTest extends AdmissionFixture {
     /** Otherwise it would lead a second cluster, because it knows no peer that could reject it. */
     @Test
     void initialVoterDetectsItsDataLossFromHandshakesOfLaterMembers() {
-        Hello member = n2(5, 3, 100, Wish.NOTHING, 4);
+        Hello member = n2(5, 3, 100, Admission.NOTHING, 4);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         try (LogLines log = new LogLines()) {
             admission.asked(member);
@@ -35,7 +35,7 @@ class OnlyVoterTest extends AdmissionFixture {
             assertEquals(1, log.with("there are two clusters now").size(), "the operator is warned");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
-        admission.asked(n2(5, 3, 100, Wish.VOTER, 0));
+        admission.asked(n2(5, 3, 100, Admission.VOTER, 0));
         assertFalse(admission.identity().isQuarantined(), "it is about to join");
         admission.asked(member);
         assertTrue(admission.identity().isQuarantined());
@@ -43,7 +43,7 @@ class OnlyVoterTest extends AdmissionFixture {
         assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
-        admission.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
+        admission.unknown(n2(5, 3, 100, Admission.NOTHING, 4, 7));
         assertTrue(admission.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
     }
 

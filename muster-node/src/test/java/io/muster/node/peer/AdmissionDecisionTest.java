@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.node.fixture.AdmissionFixture;
 import io.muster.raft.Status;
-import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.HandshakeInfo.Admission;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,10 +25,15 @@ class AdmissionDecisionTest {
         "6, 1, 31, AGAIN, 6, RECORD",
     })
     void decidesByHandshakeMetadataAndLog(
-            long data, long starts, long process, Wish wish, long logged, AdmissionDecision expected) {
+            long data,
+            long starts,
+            long process,
+            Admission requestedAdmission,
+            long logged,
+            AdmissionDecision expected) {
         NodeMetadata own = NodeMetadata.fresh(1, false).withPeer(AdmissionFixture.N2, new NodeMetadata.Met(5, 3, 30));
         List<Status> groups = List.of(AdmissionFixture.status(AdmissionFixture.naming(logged), 9, 9));
         LoggedMembership logs = new LoggedMembership(() -> groups, () -> groups, () -> groups);
-        assertEquals(expected, AdmissionDecision.of(n2(data, starts, process, wish), own, true, logs));
+        assertEquals(expected, AdmissionDecision.of(n2(data, starts, process, requestedAdmission), own, true, logs));
     }
 }

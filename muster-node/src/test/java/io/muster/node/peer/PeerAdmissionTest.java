@@ -18,7 +18,7 @@ import io.muster.raft.Message;
 import io.muster.raft.Status;
 import io.muster.transport.DisconnectReason;
 import io.muster.wire.Greeting;
-import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.HandshakeInfo.Admission;
 import io.muster.wire.Hello;
 import io.muster.wire.NodeKey;
 import java.util.List;
@@ -41,21 +41,21 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void oldCopyThatStartedInIsolationIsDetected() {
         assertNull(answer(5, 2, 102));
-        assertNull(answer(n2(5, 4, 104, Wish.NOTHING, 0, 0, List.of(103L, 102L, 101L)), false));
+        assertNull(answer(n2(5, 4, 104, Admission.NOTHING, 0, 0, List.of(103L, 102L, 101L)), false));
         assertEquals(
                 DisconnectReason.OLD_DATA,
-                answer(n2(5, 6, 206, Wish.NOTHING, 0, 0, List.of(205L, 204L, 203L, 202L, 101L)), false),
+                answer(n2(5, 6, 206, Admission.NOTHING, 0, 0, List.of(205L, 204L, 203L, 202L, 101L)), false),
                 "its fourth start was another one");
-        assertNull(answer(n2(5, 6, 106, Wish.NOTHING, 0, 0, List.of()), false), "an older build does not say");
+        assertNull(answer(n2(5, 6, 106, Admission.NOTHING, 0, 0, List.of()), false), "an older build does not say");
     }
 
     @Test
     void aMemberOfAnotherClusterWithTheSameNamesIsNotTakenForOneThatHasLostItsData() {
         assertNull(answer(5, 1, 100));
         long own = admission.info(0, null).data();
-        assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Wish.NOTHING, 7, own + 1), false));
+        assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Admission.NOTHING, 7, own + 1), false));
         assertTrue(admission.claims().all().isEmpty());
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Wish.NOTHING, 0, own), false));
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Admission.NOTHING, 0, own), false));
         assertEquals(5, admission.info(N2, null).yourData());
         assertEquals(0, admission.info(0, null).yourData());
         admission.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
@@ -72,13 +72,13 @@ class PeerAdmissionTest extends AdmissionFixture {
     void memberOfOnlyOneGroupAsksToJoinTheOthers() {
         groups(THREE, Membership.NONE);
         assertTrue(admission.joins());
-        assertEquals(Wish.VOTER, admission.info(0, null).wish());
+        assertEquals(Admission.VOTER, admission.info(0, null).requestedAdmission());
         groups(THREE, THREE);
         assertFalse(admission.joins());
-        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        admission.asked(n2(5, 1, 100, Admission.VOTER));
         assertEquals(0, admission.claims().all().size());
         groups(THREE, Membership.ofVoters(N1));
-        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        admission.asked(n2(5, 1, 100, Admission.VOTER));
         assertEquals(1, admission.claims().all().size());
         assertFalse(admission.claims().all().iterator().next().lost());
     }
@@ -118,9 +118,9 @@ class PeerAdmissionTest extends AdmissionFixture {
         IdentityFence group = fence(1);
         assertNull(answer(5, 1, 100));
         status = status(THREE, 7, 7);
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.NOTHING, 7), false), "not newer");
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.AGAIN, 8), false));
-        assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 8), false));
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Admission.NOTHING, 7), false), "not newer");
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Admission.AGAIN, 8), false));
+        assertNull(answer(n2(6, 1, 101, Admission.NOTHING, 8), false));
         assertTrue(group.accepts(word));
         assertFalse(group.accepts(vote));
         assertTrue(group.accepts(new Message.VoteReply(1, NodeKey.of("n3"), N1, 5, false, 1, true)));
@@ -138,7 +138,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         status = status(naming(6), 8, 8);
         admission.tick(0);
         assertTrue(group.accepts(vote));
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(5, 2, 102, Wish.NOTHING, 7), false), "the old data");
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(5, 2, 102, Admission.NOTHING, 7), false), "the old data");
         assertNull(answer(6, 2, 102));
     }
 
@@ -184,7 +184,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void secondProcessWithTheSameNodeIdDoesNotReplaceTheFirst() {
         assertNull(answer(5, 1, 100));
-        assertEquals(DisconnectReason.DUPLICATE_ID, answer(n2(6, 1, 101, Wish.NOTHING), true));
+        assertEquals(DisconnectReason.DUPLICATE_ID, answer(n2(6, 1, 101, Admission.NOTHING), true));
         assertTrue(admission.claims().all().isEmpty());
     }
 
@@ -193,7 +193,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     void probeReplyHasTheVoterCountOnlyIfThisNodeVotes() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
         assertEquals(3, admission.info(0, asks).voters());
-        assertEquals(0, admission.info(0, n2(5, 1, 100, Wish.NOTHING)).voters(), "that one has not asked");
+        assertEquals(0, admission.info(0, n2(5, 1, 100, Admission.NOTHING)).voters(), "that one has not asked");
         Membership learns = THREE.with(
                 List.of(new Change(N1, Standing.LEARNER, MemberInfo.of("n1").encode())));
         status = status(learns.settled(), 3, 3);
@@ -202,24 +202,24 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     @Test
     void peerThatReportsItsOwnDataLossIsQueuedForReadmission() {
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 100, Wish.AGAIN), false));
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 100, Admission.AGAIN), false));
         assertEquals(1, admission.claims().all().size());
     }
 
     /** Guards against: the node counts neither as a member to readmit nor as a new one. */
     @Test
     void removedNodeWithAnEmptyDirectoryMayRejoinEvenIfQuarantined() {
-        admission.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
+        admission.asked(n2(6, 1, 100, Admission.VOTER_ANEW));
         assertEquals(
                 0,
                 admission.claims().all().size(),
                 "a member is refused when it connects, and claims its place by that");
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.asked(n2(6, 1, 100, Wish.AGAIN));
+        admission.asked(n2(6, 1, 100, Admission.AGAIN));
         assertEquals(0, admission.claims().all().size(), "it was removed, and still has what it had then");
-        admission.asked(n2(6, 1, 100, Wish.LEARNER_ANEW));
+        admission.asked(n2(6, 1, 100, Admission.LEARNER_ANEW));
         assertFalse(admission.claims().all().iterator().next().votes());
-        admission.asked(n2(6, 1, 100, Wish.VOTER_ANEW));
+        admission.asked(n2(6, 1, 100, Admission.VOTER_ANEW));
         JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertFalse(claim.lost());
         assertTrue(claim.votes());
@@ -230,10 +230,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     void joiningNodeIsAdmittedAlthoughAnotherGroupRecordsItsOldDirectory() {
         assertNull(answer(5, 1, 100));
         groups(THREE, Membership.ofVoters(N1));
-        admission.asked(n2(6, 1, 101, Wish.VOTER));
+        admission.asked(n2(6, 1, 101, Admission.VOTER));
         JoinRequests.Claim claim = admission.claims().all().iterator().next();
         assertTrue(claim.lost() && claim.joins());
-        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.AGAIN), false));
+        assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Admission.AGAIN), false));
         assertFalse(admission.claims().all().iterator().next().joins(), "it was removed there, and keeps what it had");
     }
 
@@ -242,9 +242,9 @@ class PeerAdmissionTest extends AdmissionFixture {
     void peerCountsAsQuarantinedUntilItKnowsOfItsReadmission() {
         assertFalse(admission.peerRegistry().isQuarantined(N2));
         status = status(naming(6), 3, 3);
-        assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
+        assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));
         assertTrue(admission.peerRegistry().isQuarantined(N2));
-        assertNull(answer(n2(6, 1, 100, Wish.NOTHING), false));
+        assertNull(answer(n2(6, 1, 100, Admission.NOTHING), false));
         assertFalse(admission.peerRegistry().isQuarantined(N2));
     }
 
@@ -270,7 +270,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
         admission.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
         assertEquals(after, metadata.now().data());
-        assertEquals(Wish.AGAIN, admission.info(0, null).wish());
+        assertEquals(Admission.AGAIN, admission.info(0, null).requestedAdmission());
 
         Membership named = THREE.with(List.of(new Change(
                 N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
@@ -290,7 +290,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     @Test
     void joinRequestIsKeptUntilItExpires() {
-        Hello stranger = Objects.requireNonNull(n2(5, 1, 100, Wish.VOTER));
+        Hello stranger = Objects.requireNonNull(n2(5, 1, 100, Admission.VOTER));
         status = status(Membership.ofVoters(N1), 1, 1);
         admission.asked(stranger);
         JoinRequests.Claim claim = admission.claims().all().iterator().next();
@@ -305,7 +305,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void fulfilledJoinRequestIsDropped() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.asked(n2(5, 1, 100, Wish.VOTER));
+        admission.asked(n2(5, 1, 100, Admission.VOTER));
         admission.tick(1);
         assertEquals(1, admission.claims().all().size());
         status = status(naming(5), 3, 2);
@@ -320,7 +320,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void removalDropsThePendingJoinRequest() {
         assertNull(answer(5, 1, 100));
-        admission.asked(n2(6, 1, 101, Wish.VOTER));
+        admission.asked(n2(6, 1, 101, Admission.VOTER));
         assertEquals(1, admission.claims().all().size());
         admission.claims().left(THREE, Membership.ofVoters(N1, N2));
         assertEquals(1, admission.claims().all().size(), "another member has left");

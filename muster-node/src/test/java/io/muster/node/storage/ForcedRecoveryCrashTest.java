@@ -79,9 +79,9 @@ class ForcedRecoveryCrashTest {
         return device.copy();
     }
 
-    private static NewCluster goOn(CrashDevice device) {
+    private static NewCluster recover(CrashDevice device) {
         return new ForcedRecovery(device, IdentityFile.peek(device).orElseThrow(), on(device))
-                .goOn(Storage.STANDARD, NOWHERE);
+                .recover(Storage.STANDARD, NOWHERE);
     }
 
     /** Asserts that the node holds all entries, and returns whether it is the only voter. */
@@ -108,7 +108,7 @@ class ForcedRecoveryCrashTest {
             CrashDevice device = before.copy();
             device.crashAfter(operations);
             try {
-                goOn(device);
+                recover(device);
                 device.crashAfter(Integer.MAX_VALUE);
                 crashed = false;
             } catch (CrashDevice.Crash powerFailure) {
@@ -116,7 +116,7 @@ class ForcedRecoveryCrashTest {
             }
             refused += assertOldOrNewOrRefused(device.copy()) ? 0 : 1;
 
-            NewCluster made = goOn(device);
+            NewCluster made = recover(device);
             assertEquals(GROUPS.size(), made.groups().size());
             NodeStorage storage = start(device);
             assertEquals(made.clusterId(), storage.cluster().toString());

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
+import io.muster.log.DiskFull;
 import io.muster.log.MemoryLog;
-import io.muster.log.NoRoom;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.fixture.PassingLog;
 import io.muster.raft.Entry;
@@ -74,7 +74,7 @@ class LogWriterTest {
         @Override
         public void write(List<Write> batch) {
             if (full && !batch.isEmpty()) {
-                throw NoRoom.exception();
+                throw DiskFull.exception();
             }
             super.write(batch);
         }
@@ -82,7 +82,7 @@ class LogWriterTest {
         @Override
         public void forget(int group) {
             if (full) {
-                throw NoRoom.exception();
+                throw DiskFull.exception();
             }
             super.forget(group);
         }

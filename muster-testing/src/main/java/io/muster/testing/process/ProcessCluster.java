@@ -31,7 +31,7 @@ public final class ProcessCluster implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(4);
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(30);
     private static final int SHOWN_LINES = 25;
-    private static final int NOBODY = 1;
+    private static final int CLOSED_PORT = 1;
 
     private final List<FreePort> ports = new ArrayList<>();
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class ProcessCluster implements AutoCloseable {
                             .replace("{port}", Integer.toString(port))
                             .replace("{peers}", peers(id, known))
                             .replace("{join}", joins ? "true" : "auto")
-                            .replace("{advertise}", "127.0.0.1:" + (proxies ? NOBODY : port))
+                            .replace("{advertise}", "127.0.0.1:" + (proxies ? CLOSED_PORT : port))
                             .replace("{data}", data.toString()))
                     .toList();
             nodes.add(new NodeProcess(id, http, port, data, directory.resolve(id + ".log"), own));

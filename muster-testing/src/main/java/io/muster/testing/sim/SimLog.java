@@ -51,10 +51,10 @@ final class SimLog implements LogStore {
     }
 
     @Override
-    public void write(List<Write> unit) {
-        for (Write write : unit) {
+    public void write(List<Write> writes) {
+        for (Write write : writes) {
             SimReplica replica = node.replica(write.group());
-            if (!replica.stepping() && !unit.equals(given)) {
+            if (!replica.stepping() && !writes.equals(given)) {
                 // The bootstrap configuration is written without a replica step.
                 replica.journal().issue(write);
             }
@@ -63,8 +63,8 @@ final class SimLog implements LogStore {
             }
             written.put(write.group(), write.sequence());
         }
-        given = unit;
-        log.write(unit);
+        given = writes;
+        log.write(writes);
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class SimRecovery {
         var identity = IdentityFile.peek(survivor.disk())
                 .orElseThrow(() -> new IllegalStateException(survivor.name() + " has no data: choose another node"));
         new ForcedRecovery(survivor.disk(), identity, new SimRun(survivor, List.of()))
-                .goOn(Storage.STANDARD, Path.of(survivor.name()));
+                .recover(Storage.STANDARD, Path.of(survivor.name()));
         world.nodes().stream().filter(node -> node.index() != survivor.index()).forEach(SimRecovery::lose);
         world.groups().forEach(SimGroup::rewind);
         keys = Map.of();

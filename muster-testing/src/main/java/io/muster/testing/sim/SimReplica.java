@@ -11,14 +11,14 @@ import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
-import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Journal;
 import io.muster.testing.checker.Ledger;
+import io.muster.testing.checker.ReplicaNodeView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The checkers' view of one group's replica on one node, across all its incarnations. */
-final class SimReplica extends AbstractNodeView {
+final class SimReplica extends ReplicaNodeView {
 
     private final SimNode node;
     private final SimGroup group;

@@ -315,12 +315,12 @@ public abstract class LogStoreContract extends LogRecoveryRules {
         int groups = 300;
         try (LogStore log = open("a")) {
             for (int round = 1; round <= 3; round++) {
-                List<Write> unit = new ArrayList<>();
+                List<Write> writes = new ArrayList<>();
                 for (int group = 1; group <= groups; group++) {
-                    unit.add(new Write.Append(group, 2L * round, Entries.of(round, round, group, 30)));
-                    unit.add(new Write.SaveHardState(group, 2L * round + 1, new HardState(group, 0, round)));
+                    writes.add(new Write.Append(group, 2L * round, Entries.of(round, round, group, 30)));
+                    writes.add(new Write.SaveHardState(group, 2L * round + 1, new HardState(group, 0, round)));
                 }
-                log.write(unit);
+                log.write(writes);
                 log.force();
             }
             demandGroups(log, groups);

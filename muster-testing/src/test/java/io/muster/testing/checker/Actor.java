@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.function.Executable;
 
 /** A fake node that reports to the checkers whatever a test specifies, whether legal or not. */
-final class Actor extends AbstractNodeView {
+final class Actor extends ReplicaNodeView {
     static final int GROUP = 1;
     static final int ELECTION = 100;
     static final int BINDING = 26;

@@ -19,10 +19,10 @@ import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.TermRuns;
 import io.muster.raft.Write;
-import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.CommittedLog;
 import io.muster.testing.checker.Ledger;
+import io.muster.testing.checker.ReplicaNodeView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /** A production replica with an in-memory disk, which the search rebuilds by replaying moves. */
-final class Specimen extends AbstractNodeView {
+final class Specimen extends ReplicaNodeView {
     private static final int GROUP = 1;
     private static final int PATIENCE = 1_000;
     private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 100);

@@ -11,8 +11,8 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Write;
-import io.muster.testing.checker.AbstractNodeView;
 import io.muster.testing.checker.Ledger;
+import io.muster.testing.checker.ReplicaNodeView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A scripted node: a production replica, a disk that loses non-durable writes in a crash, and a state machine that
  * records command names.
  */
-final class ScriptNode extends AbstractNodeView {
+final class ScriptNode extends ReplicaNodeView {
     private final ScriptWorld world;
     private final ReplicaConfig config;
     private final Disk disk = new Disk();

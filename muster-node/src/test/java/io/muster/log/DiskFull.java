@@ -3,8 +3,8 @@ package io.muster.log;
 import java.io.IOException;
 
 /** The exception of a full disk, for tests in other packages. */
-public final class NoRoom {
-    private NoRoom() {}
+public final class DiskFull {
+    private DiskFull() {}
 
     /** Returns the exception of a log that cannot create its next segment. */
     public static LogFullException exception() {

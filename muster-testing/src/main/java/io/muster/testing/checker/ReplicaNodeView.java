@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A skeletal {@link NodeView} that holds the journal and the latest step of a replica. By default the node is named
  * after its key, and is always running in its first incarnation.
  */
-public abstract class AbstractNodeView implements NodeView {
+public abstract class ReplicaNodeView implements NodeView {
     /** The status of a replica that has not started. */
     protected static final Status NOT_STARTED = new Status(
             Role.FOLLOWER,
@@ -44,7 +44,7 @@ public abstract class AbstractNodeView implements NodeView {
     protected @Nullable Input given;
 
     /** Creates the view of a replica with an empty journal, in the group with the given committed log. */
-    protected AbstractNodeView(CommittedLog committed) {
+    protected ReplicaNodeView(CommittedLog committed) {
         journal = new Journal(committed);
     }
 
