@@ -25,9 +25,9 @@ public final class LogSpeed {
 
     private LogSpeed() {}
 
-    /** Prints the measurements, given a directory on that disk, which is cleared. */
+    /** Prints the measurements, given a directory on that disk. */
     public static void main(String[] args) throws IOException {
-        Path root = Path.of(args[0]);
+        Path root = Path.of(args[0], "log-speed");
         NodeProcesses.clear(root);
         System.out.printf("%-34s %12s %12s %10s %10s%n", "", "batches/s", "entries/s", "p50 us", "p99 us");
         for (boolean force : new boolean[] {true, false}) {

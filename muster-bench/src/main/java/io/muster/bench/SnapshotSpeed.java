@@ -19,9 +19,9 @@ public final class SnapshotSpeed {
 
     private SnapshotSpeed() {}
 
-    /** Prints the measurements, given a directory, which is cleared, and the size in MiB. */
+    /** Prints the measurements, given a directory and the size in MiB. */
     public static void main(String[] arguments) throws IOException {
-        Path directory = Path.of(arguments[0]);
+        Path directory = Path.of(arguments[0], "snapshot-speed");
         NodeProcesses.clear(directory);
         LogDevice device = new FileDevice(directory);
         long bytes = Long.parseLong(arguments.length > 1 ? arguments[1] : "2048") << 20;
