@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The catalog of configuration keys, with the type, defaults and description of each. The table in the documentation is
- * generated from it. Muster reads no other keys. The keys of a module that is not on the class path are listed as text
- * without a default.
+ * generated from it. Muster reads no other keys. The keys of a module that is not on the class path are listed with
+ * their defaults and the type {@link Type#TEXT}.
  */
 public final class ConfigKeys {
     /** Value of {@code muster.data.dir} that keeps everything in memory. */

@@ -56,14 +56,14 @@ class ConfigPageTest {
     }
 
     @Test
-    void placeholdersOfAnAbsentModuleHaveTheNamesOfItsKeys() {
+    void placeholdersOfAnAbsentModuleHaveTheNamesAndDefaultsOfItsKeys() {
         for (OptionalModule module : OptionalModule.values()) {
             ModuleKeys present = module.load(getClass().getClassLoader());
             ModuleKeys absent = module.load(ClassLoader.getPlatformClassLoader());
             assertNotEquals(present.getClass(), absent.getClass(), module + " was not found");
             assertEquals(
-                    present.keys().stream().map(ConfigKey::name).toList(),
-                    absent.keys().stream().map(ConfigKey::name).toList(),
+                    present.keys().stream().map(ConfigPageTest::nameAndDefault).toList(),
+                    absent.keys().stream().map(ConfigPageTest::nameAndDefault).toList(),
                     "list the new key in OptionalModule");
         }
     }
@@ -78,6 +78,11 @@ class ConfigPageTest {
                 assertNotNull(config.get(key), key.name());
             }
         }
+    }
+
+    private static String nameAndDefault(ConfigKey<?> key) {
+        ConfigKeys.Default unset = key.definition().unset();
+        return key.name() + (unset.computed() ? "" : "=" + unset.shown());
     }
 
     private static String table() {

@@ -14,24 +14,28 @@ import org.jspecify.annotations.Nullable;
  */
 enum OptionalModule {
     SERVICES("io.muster.service.internal.config.ServiceKeys", """
-            shutdown.grace management.admin-token management.monitor-token management.changes-per-minute
-            management.reads-per-minute management.tokens-file management.jwt.keys management.jwt.issuer
-            management.jwt.audience management.jwt.roles-claim management.jwt.max-lifetime alerts.webhook-url
-            alerts.webhook-token alerts.events alerts.attempts backup.target-timeout backup.cron backup.directory
-            backup.keep lease.ttl collections.max-bytes topics.max-bytes scheduling.after-recovery workflow.verify
-            workflow.store workflow.store-max-bytes workflow.max-activities workflow.engine temporal.target shards
-            shard.max-bytes shard.weight shard.rebalance-delay shard.rebalance-interval shard.handover-timeout
-            placement.replicas placement.zone-prefix placement.grace placement.drain sql.create-tables
+            shutdown.grace=15s management.admin-token management.monitor-token management.changes-per-minute=120
+            management.reads-per-minute=0 management.tokens-file management.jwt.keys management.jwt.issuer
+            management.jwt.audience management.jwt.roles-claim=groups management.jwt.max-lifetime=24h
+            alerts.webhook-url alerts.webhook-token alerts.events alerts.attempts=10 backup.target-timeout=1h
+            backup.cron backup.directory backup.keep=7 lease.ttl collections.max-bytes=128MiB
+            topics.max-bytes=128MiB scheduling.after-recovery=skip workflow.verify=false workflow.store=heap
+            workflow.store-max-bytes workflow.max-activities=256 workflow.engine=muster temporal.target shards=12
+            shard.max-bytes=32MiB shard.weight=1 shard.rebalance-delay=10s shard.rebalance-interval=1s
+            shard.handover-timeout=2s placement.replicas=3 placement.zone-prefix=zone placement.grace=5m
+            placement.drain=false sql.create-tables=true
             """),
     CDI("io.muster.cdi.extension.model.CdiKeys", """
-            checks.determinism services scheduling.adopt sql.data-source
+            checks.determinism=error services scheduling.adopt=false sql.data-source
             """),
     TEMPORAL("io.muster.temporal.TemporalKeys", """
-            temporal.namespace temporal.task-queue temporal.tls temporal.tls-ca temporal.tls-certificate
+            temporal.namespace=default temporal.task-queue temporal.tls temporal.tls-ca temporal.tls-certificate
             temporal.tls-key temporal.api-key
             """);
 
     private final String className;
+
+    /** The keys without {@code muster.}, separated by white space, as {@code name} or {@code name=default}. */
     private final String names;
 
     OptionalModule(String className, String names) {
@@ -57,20 +61,23 @@ enum OptionalModule {
         @Override
         public List<ConfigKey<?>> keys() {
             return Stream.of(names.strip().split("\\s+", -1))
-                    .<ConfigKey<?>>map(name -> key("muster." + name))
+                    .map(entry -> entry.split("=", 2))
+                    .<ConfigKey<?>>map(entry -> key("muster." + entry[0], entry.length > 1 ? entry[1] : null))
                     .toList();
         }
 
         @Override
         public @Nullable ConfigKey<?> familyKey(String name) {
             return OptionalModule.this == SERVICES && name.matches("muster\\.(queue|shard-group|entity)\\..+")
-                    ? key(name)
+                    ? key(name, null)
                     : null;
         }
 
-        private ConfigKey<?> key(String name) {
+        private ConfigKey<?> key(String name, @Nullable String defaultValue) {
             String module = "muster-" + name().toLowerCase(Locale.ROOT);
-            return new KeyDeclarations().text(name).optional().describe("Has no effect without `" + module + "`.");
+            KeyDeclarations.Builder<String> key = new KeyDeclarations().text(name);
+            return (defaultValue == null ? key.optional() : key.byDefault(defaultValue))
+                    .describe("Has no effect without `" + module + "`.");
         }
     }
 }

@@ -84,4 +84,12 @@ class TypedKeysTest {
                 "'2h' is out of range: use 0ms to 1h",
                 read("muster.members.probe-interval", "2h").errors().getFirst().text());
     }
+
+    @Test
+    void keysOfAnAbsentModuleKeepTheirDefaults() {
+        MusterConfig config = read().orThrow();
+        assertEquals(Optional.of(12L), config.number(ConfigKeys.named("muster.shards")));
+        assertEquals(Optional.of(32L << 20), config.number(ConfigKeys.named("muster.shard.max-bytes")));
+        assertEquals(Optional.of(Duration.ofSeconds(15)), config.duration(ConfigKeys.named("muster.shutdown.grace")));
+    }
 }
