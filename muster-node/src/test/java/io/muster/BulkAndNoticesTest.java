@@ -155,7 +155,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void failureInBatchAppliedHaltsTheReplicaBeforeItReplies() {
+    void exceptionFromTheBatchAppliedCallbackHaltsTheNodeAndLeavesTheWriteOutcomeUnknown() {
         class Failing extends Sum {
             @Override
             public void batchApplied(long first, long last, long term) {
@@ -198,7 +198,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void theHostRunsInterruptibleTasksOnVirtualThreads() throws Exception {
+    void taskStartedThroughTheNodeRunsOnAVirtualThreadAndCanBeInterrupted() throws Exception {
         try (MusterNode node = builder().start()) {
             Host host = node.host();
             CompletableFuture<ClassLoader> interrupted = new CompletableFuture<>();

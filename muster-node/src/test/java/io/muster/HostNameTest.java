@@ -65,7 +65,7 @@ class HostNameTest {
     }
 
     @Test
-    void configuredIdIsNotReplaced() {
+    void startFailsIfTheConfiguredNodeIdDiffersFromTheStoredOne() {
         assertThrows(MusterException.class, node(Preset.DEVELOPMENT).nodeId("other")::start);
     }
 }

@@ -66,7 +66,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void everyExceptionClassHasASample() throws IOException, URISyntaxException {
+    void thisTestCoversEverySubclassOfMusterException() throws IOException, URISyntaxException {
         Set<String> sampled =
                 samples().stream().map(e -> e.getClass().getName()).collect(Collectors.toSet());
         Path root = Path.of(MusterException.class

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects misspelled and unknown configuration keys, which would otherwise be ignored silently. */
 final class ConfigNames {
-    /** The length below which a name counts as misspelled only if it differs from a key in one letter, not two. */
+    /**
+     * The length from which a name may differ from a configuration key in two letters and still count as a misspelling
+     * of it. A shorter name may differ in only one.
+     */
     private static final int SHORT = 15;
 
     private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_[A-Z0-9]+_)");
@@ -110,7 +113,10 @@ final class ConfigNames {
         return KUBERNETES.matcher(name).matches();
     }
 
-    /** Returns the security key that a name resembles but does not set, or null. */
+    /**
+     * Returns the TLS or authentication key of which a property or variable name is probably a misspelling, or null if
+     * there is none.
+     */
     private @Nullable ConfigKey<?> meantSecurityKey(String bare) {
         List<String> words = words(bare);
         String letters = String.join("", words);

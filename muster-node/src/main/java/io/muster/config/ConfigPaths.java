@@ -32,7 +32,10 @@ public final class ConfigPaths {
         return plain || !directory.isAbsolute() ? text : directory.toUri().toString();
     }
 
-    /** Returns the data directory, or null for memory and after an error. */
+    /**
+     * Returns the configured data directory. Returns null if the node keeps its data in memory, or if the value is
+     * invalid, which is reported as an error.
+     */
     @Nullable
     Path dataDirectory() {
         ConfigKey<?> key = StorageKeys.DATA_DIR;
@@ -58,7 +61,10 @@ public final class ConfigPaths {
         return clean.equals(ConfigKeys.MEMORY) ? null : path(key, clean);
     }
 
-    /** Returns the discovery file, or null if none is set and after an error. */
+    /**
+     * Returns the file that lists peer addresses. Returns null if none is configured, or if the value is invalid, which
+     * is reported as an error.
+     */
     @Nullable
     Path discoveryFile() {
         ConfigKey<?> key = ClusterKeys.DISCOVERY_FILE;
@@ -71,8 +77,9 @@ public final class ConfigPaths {
     }
 
     /**
-     * Returns the cluster name. Members of an older release compare the literal text, so a node whose data may be from
-     * such a cluster keeps it.
+     * Returns the configured cluster name without quotes or a trailing comment. If the directory already holds data,
+     * returns the value as typed instead. Older releases did not strip the value, and members that still run one would
+     * reject the stripped name.
      */
     String clusterName(@Nullable Path directory) {
         ConfigKey<?> key = ClusterKeys.CLUSTER_NAME;

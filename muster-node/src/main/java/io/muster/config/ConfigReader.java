@@ -332,7 +332,10 @@ public final class ConfigReader {
                 values.duration(RuntimeKeys.HEALTH_STUCK_AFTER));
     }
 
-    /** Returns the values that have no component of their own, and leaves out those that equal their default. */
+    /**
+     * Returns the content of {@link MusterConfig#beans()}: the values, by key name, for which {@code MusterConfig} has
+     * no dedicated record component. A key with a fixed name is omitted if its value is the default.
+     */
     private Map<String, String> beans(Preset preset) {
         Map<String, String> beans = new TreeMap<>();
         for (String name : names) {

@@ -76,7 +76,10 @@ final class ConfigRules {
         }
     }
 
-    /** Reports an empty data directory or source of peers, which is often a variable that a script failed to fill. */
+    /**
+     * Reports a data directory, peer list or discovery key that is set to an empty value. The cause is often a variable
+     * that a deployment script failed to fill.
+     */
     private void checkEmpty(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         if (directory != null && values.empty(StorageKeys.DATA_DIR)) {

@@ -24,7 +24,10 @@ public final class KeyCatalog {
         return List.copyOf(keys);
     }
 
-    /** Returns the keys with fixed names, in the order of the manual. */
+    /**
+     * Returns all configuration keys in the order of the manual, except those whose name has a part that the user
+     * chooses.
+     */
     public static List<ConfigKey<?>> all() {
         return ALL;
     }
@@ -45,7 +48,10 @@ public final class KeyCatalog {
         return null;
     }
 
-    /** Returns the keys whose values have no record component of their own. */
+    /**
+     * Returns the keys for which {@code MusterConfig} has no dedicated record component. Their values are kept in its
+     * {@code beans} map.
+     */
     static List<ConfigKey<?>> withoutComponent() {
         return ALL.stream()
                 .filter(key -> !(key instanceof DeclaredKey<?> declared && declared.inComponent()))

@@ -110,7 +110,10 @@ public final class KeyDeclarations {
             this.reader = reader;
         }
 
-        /** Binds the key to the record component that {@link ConfigReader} fills from it, so that both always agree. */
+        /**
+         * Makes the key read its value from a record component of {@link MusterConfig}. A lookup by key and the
+         * component's accessor then always agree.
+         */
         <U> Builder<U> component(Function<MusterConfig, U> accessor) {
             return new Builder<>(definition, true, (config, key) -> accessor.apply(config));
         }
@@ -144,7 +147,7 @@ public final class KeyDeclarations {
             return new Builder<>(definition, false, ifSet).computedDefault(fallback);
         }
 
-        /** Completes the key with its description in the manual, and adds it to the list. */
+        /** Builds the key with the description that the manual shows, and adds it to {@link KeyDeclarations#all()}. */
         public ConfigKey<T> describe(String meaning) {
             ConfigKeys.Default chosen = Objects.requireNonNull(unset, "a key needs byDefault() or optional()");
             ConfigKey<T> key = new DeclaredKey<>(definition.apply(chosen, meaning), inComponent, reader);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class MaskedValues extends AbstractMap<String, String> {
     private final Map<String, String> values;
 
-    /** Copies the values. */
+    /** Creates a sorted copy of the given configuration values. */
     public MaskedValues(Map<String, String> values) {
         this.values = Collections.unmodifiableMap(new TreeMap<>(values));
     }

@@ -55,7 +55,7 @@ final class SecurityRules {
         checkTickets(values);
     }
 
-    /** Returns whether the node would run without TLS although no key says so. */
+    /** Returns whether no TLS credentials are configured although TLS has not been switched off explicitly. */
     static boolean undecided(ConfigValues values) {
         return !"off".equalsIgnoreCase(values.explicit(SecurityKeys.TLS_MODE))
                 && SOURCES.stream().allMatch(key -> values.explicit(key) == null);

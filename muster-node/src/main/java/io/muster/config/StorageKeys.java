@@ -66,7 +66,8 @@ public final class StorageKeys {
             .byDefault("64MiB")
             .describe("Size of a log file: a multiple of 4 KiB, and at least four times the command size.");
 
-    // The maximum stays well below 100%, so that the warning can end.
+    // The percentage of free disk space below which the node warns. The maximum is well below 100%, because free space
+    // must rise above the value for the warning to clear.
     public static final ConfigKey<Integer> DISK_LOW_WATERMARK = KEYS.percent("muster.disk.low-watermark", 0, 90)
             .component(config -> config.storage().lowWatermark())
             .byDefault("5%")

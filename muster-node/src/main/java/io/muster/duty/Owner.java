@@ -8,7 +8,7 @@ public final class Owner {
     private volatile @Nullable Thread thread;
 
     /**
-     * Creates a check without an owning thread.
+     * Creates an instance that has no owning thread until one calls {@link #claim}.
      *
      * @param name the name of the guarded state in error messages, such as {@code loop}
      */

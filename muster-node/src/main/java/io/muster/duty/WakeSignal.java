@@ -16,7 +16,7 @@ public final class WakeSignal {
     private volatile @Nullable Thread parked;
     private volatile LongConsumer parking = nanos -> LockSupport.parkNanos(this, nanos);
 
-    /** Creates a signal that unparks the thread of {@link #ownedBy}. */
+    /** Creates a signal that wakes its owner by unparking the thread passed to {@link #ownedBy}. */
     public WakeSignal() {}
 
     /** Sets the thread that waits. */
@@ -24,7 +24,7 @@ public final class WakeSignal {
         parked = owner;
     }
 
-    /** Replaces unparking with another action, which any thread may run. */
+    /** Sets the action that wakes the owning thread, in place of unparking it. Any thread may run the action. */
     public void wakeBy(Runnable waking) {
         this.waking = waking;
     }

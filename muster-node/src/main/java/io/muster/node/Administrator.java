@@ -147,7 +147,12 @@ final class Administrator implements Administration {
         change(changes, deadline(timeout), false);
     }
 
-    /** Changes the members of all groups. {@code begun} is true if the same call has already changed something. */
+    /**
+     * Applies membership changes to all groups, one group after the other.
+     *
+     * <p>{@code begun} is true if an earlier step of the same API call has changed the membership. A failure must then
+     * not claim that the call had no effect.
+     */
     private void change(List<MemberChange> changes, long deadline, boolean begun) {
         long distinct = changes.stream().map(MemberChange::id).distinct().count();
         if (distinct != changes.size()) {
@@ -310,10 +315,13 @@ final class Administrator implements Administration {
     }
 
     /**
-     * Catches up with the leader and returns the applied index, so that a stale configuration is not mistaken for the
-     * result. A removed node gets no answer and can confirm only its own removal.
+     * Waits until this node has applied all committed entries of a group, and returns the applied index. Without the
+     * wait, a stale local configuration could make the request look fulfilled.
      *
-     * @param begun whether the change may have begun, in which case no failure is definite
+     * <p>A removed node cannot catch up, because the leader no longer answers it. On such a node this method succeeds
+     * only if the request is for that removal.
+     *
+     * @param begun whether the change may have begun; a failure is then reported with an unknown outcome
      */
     private long known(LocalGroup localGroup, AdminRequest adminRequest, long deadline, boolean begun) {
         long timeoutNanos = parts.config().timing().electionTimeout().toNanos();

@@ -56,7 +56,10 @@ final class BackupCall {
         }
     }
 
-    /** Waits briefly, or fails with the reason if the deadline has passed. */
+    /**
+     * Waits briefly before the next attempt. If the call's deadline has passed, throws a {@link BackupException} whose
+     * message includes {@code reason}.
+     */
     void pause(String reason) {
         if (deadline - now() <= 0) {
             requireRunning();

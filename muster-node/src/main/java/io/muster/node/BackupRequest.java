@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
 record BackupRequest(byte operation, long attempt, int group, long number) {
     static final String TOPIC = "muster.backup";
 
-    /** The topic of the previous release, which sends {@link #OPEN}, {@link #READ} and {@link #CLOSE}. */
+    /**
+     * The request topic that nodes of the previous Muster release use to fetch a snapshot for a backup. They send only
+     * the operations {@link #OPEN}, {@link #READ} and {@link #CLOSE}.
+     */
     static final String OLD_TOPIC = "muster.placement.snapshot";
 
     /** Operation that takes a snapshot within {@code number} milliseconds and replies like {@link #DESCRIBE}. */

@@ -87,7 +87,7 @@ final class GroupRegistrar {
         return Math.min(parts.config().limits().groups(), held / 2);
     }
 
-    /** Returns the catalog after catching up with its leader. */
+    /** Waits until the local copy of the {@link GroupCatalog} includes all committed changes, and returns it. */
     private GroupCatalog currentCatalog(String name, long deadline) {
         catalogGroup().handle().catchUp(Duration.ofNanos(remainingNanos(name, deadline)));
         return Objects.requireNonNull(table.catalog());

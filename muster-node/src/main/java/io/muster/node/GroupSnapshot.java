@@ -18,13 +18,16 @@ interface GroupSnapshot {
     /** Asks the group's quorum for its commit index. The result was the commit index at a moment during the call. */
     CompletableFuture<Long> commitIndex(Duration timeout);
 
-    /** Requests the snapshot at an index. Later writes do not disturb it once the future is complete. */
+    /**
+     * Requests a snapshot of the state at a log index. Once the future is complete, writes may resume without affecting
+     * the snapshot.
+     */
     CompletableFuture<?> capture(long index);
 
     /**
-     * Returns the snapshot if it is durable and open, otherwise null.
+     * Returns the snapshot's description once the snapshot is durable and open for reading, and null until then.
      *
-     * @throws BackupCall.RetryException if the state at the index is no longer available
+     * @throws BackupCall.RetryException if the state at the index passed to {@link #capture} is no longer available
      */
     Backup.@Nullable Part poll();
 

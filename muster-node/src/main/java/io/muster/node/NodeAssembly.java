@@ -80,7 +80,6 @@ public final class NodeAssembly {
     private final NodeWiring wiring;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
 
-    /** Creates an assembly that uses the standard storage. */
     public NodeAssembly(
             MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
         this(config, handlers, Map.of(), schema, environment, Storage.STANDARD);
@@ -161,7 +160,7 @@ public final class NodeAssembly {
         return watches;
     }
 
-    /** Returns the names of the static groups. */
+    /** Returns the names of the static groups, which the application declares at startup. */
     Set<String> groupNames() {
         return handlers.keySet();
     }
@@ -213,7 +212,10 @@ public final class NodeAssembly {
         }
     }
 
-    /** Asks the peers for their clusters, except in a simulation, where no peer can answer while this thread waits. */
+    /**
+     * Asks each peer which cluster it belongs to, and returns the cluster ids by node id. The map is empty on a node
+     * without storage. It is also empty in a simulation, where no peer can answer while this thread waits.
+     */
     private Map<String, ClusterId> survey() {
         HandshakePolicy policy = new BootstrapHandshake(true, environment);
         return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null
@@ -293,7 +295,10 @@ public final class NodeAssembly {
         }
     }
 
-    /** Returns the command ids of all groups, or an empty set if they do not fit into a handshake. */
+    /**
+     * Returns the numbers of all command types that this node can apply, which it announces in handshakes. Returns an
+     * empty set if there are too many for a handshake.
+     */
     private Set<Integer> commands() {
         Set<Integer> all = new TreeSet<>();
         handlers.values().forEach(handler -> all.addAll(handler.commands()));

@@ -59,7 +59,7 @@ record NodeComponents(
         return statuses(table.all());
     }
 
-    /** Returns the statuses of the static groups that every member has. */
+    /** Returns the statuses of the groups that are declared at startup and have a replica on every member. */
     List<Status> staticGroups() {
         return table.commonGroups().stream()
                 .map(localGroup -> localGroup.driver().snapshot().status())

@@ -123,7 +123,7 @@ final class NodeNetwork {
                         + (credentials == null ? "" : ". " + credentials);
     }
 
-    /** Returns the metrics of the credentials, the tickets and the latest discovery, by name. */
+    /** Returns the gauges for TLS, peer authentication and peer discovery, by metric name. */
     Map<String, LongSupplier> gauges() {
         TransportSecurity tls = security;
         Map<String, LongSupplier> gauges = new TreeMap<>();

@@ -55,12 +55,18 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      * which is five ticks or more.
      */
     private static final int CHECK_TICKS = 5;
-    /** The maximum average number of groups whose membership is read per tick. */
+    /**
+     * The average number of groups per tick that rebuilding the member list may read. A rebuild reads all groups, so
+     * the next one waits one tick for each this many groups.
+     */
     private static final int FOLLOWS_MAX = 100;
     /** The maximum number of groups that are checked per tick. */
     private static final int CHECKS_MAX = 64;
 
-    /** The maximum number of groups for which one member event is published. The listeners' queue holds no more. */
+    /**
+     * The maximum number of events, one per group, that a change in a peer's reachability causes. More would overflow
+     * the listeners' queue.
+     */
     private static final int MEMBER_EVENTS_MAX = 1024;
 
     private final MusterConfig config;
@@ -328,7 +334,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     }
 
     /**
-     * Publishes an event for each static group. Thousands of created groups would only repeat it and delay the loop.
+     * Publishes an event about a peer once for each group that was declared at startup. Groups created at run time are
+     * left out, because thousands of equal events would delay the event loop.
      */
     private void forEachGroup(AboutMember about, long peer) {
         if (parts != null) {

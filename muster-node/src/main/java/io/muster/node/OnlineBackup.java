@@ -149,7 +149,10 @@ final class OnlineBackup {
         return list.state().read(catalog::version, call.remaining().toNanos());
     }
 
-    /** Adds the groups that were created at run time, and returns the version of the catalog. */
+    /**
+     * Adds the groups that were created at run time to {@code groups}, and returns the version of the catalog that
+     * listed them.
+     */
     private long addCreated(GroupCatalog catalog, List<LocalGroup> groups) {
         parts.table().require(GroupIds.CATALOG_NAME).handle().catchUp(call.remaining());
         long version = version(catalog);

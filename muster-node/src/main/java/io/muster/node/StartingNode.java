@@ -234,7 +234,10 @@ final class StartingNode implements RunningNode {
         return assembly.telemetry();
     }
 
-    /** Publishes NodeBegun. Called after delegation is set up, so that a listener's calls reach the running node. */
+    /**
+     * Publishes {@code NodeBegun} for each group. This object must already delegate to the running node, so that calls
+     * from a listener are not refused.
+     */
     private void publishBegun(RunningNode node) {
         for (String group : node.groups()) {
             long term = node.glance(group).term();

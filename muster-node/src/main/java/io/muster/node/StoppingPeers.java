@@ -27,7 +27,10 @@ final class StoppingPeers {
     private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
     private final Map<String, Long> askAt = new HashMap<>();
 
-    /** Creates an instance, and starts to tell peers that ask whether this node is stopping. */
+    /**
+     * Registers the request handler that tells other nodes whether this node is stopping, as reported by {@code
+     * stopping}.
+     */
     StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
         this.requests = requests;
         this.environment = environment;

@@ -58,7 +58,7 @@ class ConfigNamesTest {
     }
 
     @Test
-    void unknownKeysOnlyWarnIfConfigured() {
+    void unknownKeyIsAWarningInsteadOfAnErrorInWarnMode() {
         MusterConfig.Reading reading = read("muster.config.unknown", "warn", "muster.snapshot.entires", "5");
         assertTrue(reading.config().isPresent());
         assertEquals("muster.snapshot.entires", reading.warnings().get(0).key());
@@ -97,7 +97,7 @@ class ConfigNamesTest {
     }
 
     @Test
-    void theSecretsOfOtherProgramsAreNotTakenForMisspelledKeys() {
+    void unrelatedEnvironmentVariablesEndingInSecretCauseNoError() {
         assertTrue(read(
                         "MUSTER_DB_SECRET",
                         "x",

@@ -132,7 +132,7 @@ class ConfigSpellingTest {
                 ".n1.host>h1 .n1.port>9993 .n2.host>h2 .n3.address>h3:9993",
                 ".0.id>n1 .0.host>h1 .0.port>9993 .1.id>n2 .1.host>h2 .2.id>n3 .2.address>h3:9993"
             })
-    void yamlListsAndMapsArePeers(String flattened) {
+    void peersWrittenAsAYamlListOrMapEqualTheOneLineForm(String flattened) {
         String[] pairs = (PEERS + flattened.replace(" ", " " + PEERS)).split("[ >]", -1);
         assertEquals(read(PEERS, THREE), read(pairs));
     }
@@ -201,7 +201,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void anEmptyListIsAllowedWhereASingleNodeIsMeant() {
+    void emptyPeerListIsAcceptedInDevelopmentOrWhenOneVoterIsExpected() {
         assertEquals(List.of(), read(PEERS, "", "muster.bootstrap.expect", "1").errors());
         MusterConfig.Reading development = read(PEERS, "", "muster.preset", "dev");
         assertEquals(List.of(), development.errors());
@@ -226,7 +226,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void nodeWithDataKeepsAQuotedClusterNameThatMatchesTheUnquotedOne() {
+    void restartedNodeKeepsTheQuotesInItsClusterNameAndStillWorksWithNodesThatStripThem() {
         try (Cluster cluster = Cluster.of(directory, 3).with("muster.cluster.name", "\"orders\" # ours")) {
             cluster.startFirst(2);
             cluster.leader().write("a");
@@ -241,7 +241,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void theOwnLoopbackEntrySuppliesThePort() {
+    void portDefaultsToThatOfTheNodesOwnPeerEntryOnlyForALoopbackAddress() {
         MusterConfig.Reading loopback = read(PEERS, "n1=localhost:7001");
         assertEquals(7001, loopback.orThrow().node().port());
         assertEquals(List.of(), loopback.warnings());
@@ -265,7 +265,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void aNodeThatWasOnlyAddedToItsOwnListIsToldHowToJoin() {
+    void newNodeUnknownToTheRunningClusterIsAdvisedToSetBootstrapJoin() {
         try (Cluster cluster = Cluster.of(directory, 2).initialVoters(1)) {
             cluster.start(0);
             String peers = "n1=" + cluster.address(0) + ",n2=" + cluster.address(1);

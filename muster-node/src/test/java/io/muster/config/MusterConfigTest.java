@@ -162,7 +162,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void everyKeyWithAComponentSetsThatComponent() {
+    void configuredValuesAppearInTheMatchingFieldsOfTheParsedConfiguration() {
         Map<String, String> values = everyKey();
         assertEquals(
                 KeyCatalog.all().stream()
@@ -257,7 +257,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void keysOfBeanMethodsAreKeptForTheBinding() {
+    void perMethodBeanSettingsAreKeptAndAnUnknownSettingIsReported() {
         MusterConfig.Reading reading =
                 read("muster.bean.Stock.level.consistency", "LOCAL", "muster.bean.Stock.reserve.timeout", "5s");
         assertEquals(
@@ -268,7 +268,7 @@ class MusterConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp://10.0.0.1:9993", "udp://10.0.0.1:53"})
-    void serviceLinksOfKubernetesAreExplained(String value) {
+    void portSetByAKubernetesServiceLinkGivesAnErrorThatNamesEnableServiceLinks(String value) {
         MusterConfig.Problem problem = only(read("muster.node.port", value));
         assertEquals("MUSTER-1511", problem.code());
         assertTrue(problem.text().contains("enableServiceLinks"), problem.text());
@@ -365,7 +365,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void thePreferenceNeverMeansObserver() {
+    void leadershipPreferenceValueNeverIsAnAliasForObserver() {
         assertEquals(
                 MusterConfig.Preference.OBSERVER,
                 read("muster.leadership.preference", "never")

@@ -55,7 +55,7 @@ class TypedKeysTest {
     }
 
     @Test
-    void everyNumericKeyIsBoundToItsOwnComponent() {
+    void getReturnsTheConfiguredValueOfEveryDurationSizeAndIntegerKey() {
         Map<String, String> values = MusterConfigTest.everyKey();
         values.remove("muster.discovery.file");
         MusterConfig config = MusterConfig.read(values::get, values.keySet()).orThrow();

@@ -391,7 +391,7 @@ final class BackupTest {
     }
 
     @Test
-    void aConfiguredBackupMustBeIntactOnlyUntilTheNodeHasData() throws IOException {
+    void unreadableRestoreFileFailsTheFirstStartButIsIgnoredOnceTheNodeHasData() throws IOException {
         byte[] backup = backupOfOneTransfer();
         Path file = directory.resolve("backup");
         Supplier<MusterNode> node = () -> start(alone("new").property("muster.restore.from", file.toString()));

@@ -210,7 +210,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void callRefusedByTheLimiterEventuallyReleasesItsId() {
+    void commandIdOfARefusedWriteStaysReservedForARetryAndIsReleasedLater() {
         NodeSessions sessions = new NodeSessions(new java.util.SplittableRandom(2));
         NodeSession session = sessions.current();
         NodeSessions.Allocation refused = sessions.allocate();

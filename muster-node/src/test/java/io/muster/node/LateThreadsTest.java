@@ -116,7 +116,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void lateMetadataWriteDoesNotOverwriteTheNextRun() {
+    void metadataWriteDelayedUntilAfterANodeRestartLeavesTheFileUnchanged() {
         cluster = Cluster.of(directory, 2).with("muster.shutdown.timeout", "2s");
         CompletableFuture<Runnable> page = soon();
         RunningNode node = start(new NodeEnvironment() {

@@ -48,7 +48,10 @@ public final class AutoRepair implements StartupPhase {
     private boolean asked;
     private long askedAt;
 
-    /** Creates a repair. {@code discovery} is null if none is configured. */
+    /**
+     * Prepares to ask the peers whether the cluster runs without this node, which must be true before the damaged data
+     * is moved aside. {@code discovery} supplies further peer addresses, and is null if none is configured.
+     */
     public AutoRepair(
             MusterConfig config,
             StorageException damage,
@@ -94,7 +97,10 @@ public final class AutoRepair implements StartupPhase {
         return Optional.of(NodeStorage.Origin.joining(cluster));
     }
 
-    /** Starts a new round. Earlier answers are discarded, because their senders may have failed since. */
+    /**
+     * Probes all known peer addresses again. Earlier answers are discarded, because their senders may have failed
+     * since.
+     */
     private void ask() {
         Set<PeerAddress> all = new LinkedHashSet<>(configured);
         all.addAll(found);

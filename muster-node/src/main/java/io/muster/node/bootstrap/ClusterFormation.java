@@ -72,7 +72,10 @@ public final class ClusterFormation implements StartupPhase {
      */
     private record Answer(String id, boolean bootstraps, int counts, boolean restores, long at) {}
 
-    /** Creates a formation from the configured peers. {@code discovery} is null if none is configured. */
+    /**
+     * Prepares to ask the configured peer addresses for their node ids, in order to bootstrap or join a cluster. {@code
+     * discovery} supplies further addresses, and is null if none is configured.
+     */
     public ClusterFormation(
             MusterConfig config, Transport transport, BootstrapHandshake policy, @Nullable Discovery discovery) {
         this.config = config;
@@ -119,7 +122,10 @@ public final class ClusterFormation implements StartupPhase {
         policy.counts(initialVoters().size());
     }
 
-    /** Returns the cluster of a peer, if any has one. */
+    /**
+     * Returns the id of an existing cluster that a peer has reported, or {@link ClusterId#UNKNOWN} if no peer has
+     * reported one.
+     */
     ClusterId cluster() {
         return cluster;
     }

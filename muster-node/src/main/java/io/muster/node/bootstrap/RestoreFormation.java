@@ -58,7 +58,10 @@ public final class RestoreFormation implements StartupPhase {
     private boolean changed = true;
     private long changedAt;
 
-    /** Creates the phase, and starts to announce this node's backup in the handshakes of {@code policy}. */
+    /**
+     * Prepares to agree with the peers on which node restores a backup. From now on, this node's handshakes announce
+     * that it holds {@code backup}.
+     */
     public RestoreFormation(
             RestoredCluster rules,
             StagedBackup backup,

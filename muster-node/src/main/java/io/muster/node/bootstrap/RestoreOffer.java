@@ -14,7 +14,10 @@ record RestoreOffer(String sha256, Stage stage) {
     private static final String MARK = "muster.restore";
 
     enum Stage {
-        /** The node is a learner or a witness, so another node must restore. */
+        /**
+         * The node holds a backup but may not restore it, because it is a learner or a witness. It joins the cluster
+         * that another node restores.
+         */
         JOINS,
         /** The node is able to restore, and waits to learn whether another node will. */
         WAITS,

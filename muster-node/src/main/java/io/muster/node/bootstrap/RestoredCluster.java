@@ -31,7 +31,10 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
         return voters.clusterId(config.node().clusterName());
     }
 
-    /** Returns whether a cluster was restored for this peer list. */
+    /**
+     * Returns whether a cluster id belongs to a cluster that nodes with this node's peer list have restored from a
+     * backup.
+     */
     public boolean matches(ClusterId cluster) {
         return cluster.high() == empty().high() && cluster.low() != empty().low();
     }
@@ -45,11 +48,13 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Restores the backup if this node need not wait for its peers.
+     * Restores a backup during startup if this node can decide that alone, for example because it is the only voter or
+     * its earlier restore was interrupted.
      *
-     * @param own the cluster in the data directory, if any
-     * @param survey asks the peers for their clusters, by node id
-     * @return false if a {@link RestoreFormation} must decide
+     * @param own the cluster id stored in the data directory, or {@link ClusterId#UNKNOWN}
+     * @param survey asks the peers which cluster they belong to, and returns the answers by node id
+     * @return true if the backup is restored, now or earlier; false if the nodes must first agree on which of them
+     *     restores it, using a {@link RestoreFormation}
      * @throws BackupException if a restore could make a second cluster
      */
     public boolean restoreAtOnce(

@@ -118,7 +118,10 @@ public final class CallLimiter {
         return null;
     }
 
-    /** Reserves an amount if it fits within the limit. A single reservation may exceed the limit. */
+    /**
+     * Adds {@code more} to a counter unless the sum would exceed {@code max}, and returns whether it did. A counter at
+     * zero accepts any amount, so that an oversized call can run alone.
+     */
     private static boolean take(AtomicLong taken, long more, long max) {
         while (true) {
             long before = taken.get();

@@ -26,7 +26,10 @@ public final class LockedSection {
 
     private LockedSection() {}
 
-    /** Begins a section on this thread. Sections nest; each needs one {@link #leave}. */
+    /**
+     * Marks this thread as running user code that blocks a group, such as a command or a query. Calls may nest; each
+     * needs one {@link #leave}.
+     */
     public static LockedSection enter() {
         LockedSection section = CURRENT.get();
         if (section == null) {
@@ -37,7 +40,10 @@ public final class LockedSection {
         return section;
     }
 
-    /** Ends a section. The outermost one sends the deferred calls, in order. */
+    /**
+     * Undoes one {@link #enter}. Leaving the outermost section sends, in order, the asynchronous calls that the user
+     * code made inside it.
+     */
     public void leave() {
         if (--depth == 0) {
             // Not remove(): that would make each query allocate a new entry in the thread's map.
@@ -46,13 +52,17 @@ public final class LockedSection {
         }
     }
 
-    /** Returns whether this thread is in a section. */
+    /**
+     * Returns whether this thread is running user code that blocks a group, that is, between {@link #enter} and {@link
+     * #leave}.
+     */
     public static boolean active() {
         return CURRENT.get() != null;
     }
 
     /**
-     * Rejects a blocking call if this thread is in a section.
+     * Throws {@link ReentrantCallException} if this thread is running user code that blocks a group. A blocking call
+     * from such code could deadlock.
      *
      * @param call a description of the call for the error message, such as {@code a write}
      */
@@ -62,7 +72,10 @@ public final class LockedSection {
         }
     }
 
-    /** Starts an asynchronous call now, or at the end of this thread's section. */
+    /**
+     * Starts an asynchronous call. If this thread is running user code that blocks a group, the call is deferred until
+     * the outermost {@link #leave}.
+     */
     public static <T extends @Nullable Object> CompletableFuture<T> start(
             NodeEnvironment environment, Supplier<CompletableFuture<T>> call) {
         LockedSection section = CURRENT.get();

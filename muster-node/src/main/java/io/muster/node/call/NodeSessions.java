@@ -54,14 +54,20 @@ public final class NodeSessions {
         }
     }
 
-    /** Records a call that was refused before it reached the loop. A retryable id stays reserved for a while. */
+    /**
+     * Records that a write was refused before it reached the event loop. If the caller may retry, the command id is
+     * queued for {@link #takeRefused} and stays reserved. Otherwise, or if that queue is full, the id is released.
+     */
     public void refused(@Nullable NodeSession session, CommandId id, boolean retryable) {
         if (session != null && !(retryable && refused.offer(new Allocation(session, id)))) {
             session.resolve(id.sequence());
         }
     }
 
-    /** Drains the ids that {@link #refused} has recorded. */
+    /**
+     * Removes the queued command ids of refused, retryable writes, and passes each to {@code scheduler}, which must
+     * release it later.
+     */
     public void takeRefused(Consumer<Allocation> scheduler) {
         for (Allocation next = refused.poll(); next != null; next = refused.poll()) {
             scheduler.accept(next);

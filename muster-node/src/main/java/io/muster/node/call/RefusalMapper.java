@@ -22,7 +22,7 @@ public final class RefusalMapper {
 
     private RefusalMapper() {}
 
-    /** Converts a refusal to the exception that the caller gets. */
+    /** Converts the Raft core's refusal of a request to the API exception that the caller gets. */
     public static MusterException of(
             Refusal refusal, @Nullable CommandId id, LongFunction<@Nullable String> nameOf, Duration election) {
         return switch (refusal) {

@@ -49,7 +49,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long order;
 
-    /** Identifies the forwarded attempt; 0 if there is none. */
+    /** The number that matches the leader's reply to the currently forwarded attempt; 0 if none is forwarded. */
     @ConfinedTo("loop")
     public long token;
 
@@ -61,7 +61,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public boolean ambiguous;
 
-    /** Whether the envelope has been proposed or forwarded. */
+    /** Whether the command has been proposed locally or forwarded to a leader at least once. */
     @ConfinedTo("loop")
     public boolean attempted;
     /** Whether an attempt is in flight. */

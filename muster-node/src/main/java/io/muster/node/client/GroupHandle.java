@@ -98,7 +98,10 @@ public final class GroupHandle implements Group {
         this.status = status;
     }
 
-    /** Returns the cluster id for session tokens. It differs for each created group, because names can be reused. */
+    /**
+     * Returns the cluster id to put into a group's session tokens. For a group created at run time, the group id is
+     * mixed in. A token of a deleted group then does not match a later group of the same name.
+     */
     private static UUID clusterOf(GroupContext groupContext) {
         UUID cluster = groupContext.node().cluster();
         return groupContext.id() > 0

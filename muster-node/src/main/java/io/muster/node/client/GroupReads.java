@@ -221,7 +221,11 @@ public final class GroupReads {
         }
     }
 
-    /** Renews a lease or a quorum confirmation once in the background, so that later reads need not wait. */
+    /**
+     * Asks the event loop to renew a leader lease or a quorum confirmation, so that later reads need not wait. {@code
+     * proof} identifies the current lease or confirmation. It is stored in {@code renewed}, so that only the first of
+     * many readers asks.
+     */
     private void renew(ReadCall.Need need, AtomicLong renewed, long proof) {
         long last = renewed.get();
         if (last != proof && renewed.compareAndSet(last, proof)) {

@@ -20,7 +20,10 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
     private final CallFuture<List<Member>> future;
     private final AtomicBoolean asking = new AtomicBoolean();
 
-    /** Creates a watch that completes when {@code enough} accepts the number of {@code wanted} members. */
+    /**
+     * Creates a watch that counts the reachable members that match {@code wanted}, and completes when the count
+     * satisfies {@code enough}.
+     */
     MemberWatch(Predicate<? super Member> wanted, IntPredicate enough, NodeEnvironment environment) {
         this.wanted = wanted;
         this.enough = enough;
@@ -47,7 +50,10 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
         return false;
     }
 
-    /** Evaluates the predicates. Must run on a thread that user code may block. */
+    /**
+     * Counts the members that match the caller's predicate, and completes the future if the count is as awaited. Must
+     * run on a thread that user code may block.
+     */
     void ask(GroupView now) {
         try {
             List<Member> found = now.members().stream().filter(wanted).toList();

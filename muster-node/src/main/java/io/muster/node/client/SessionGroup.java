@@ -46,8 +46,11 @@ final class SessionGroup implements Group {
     }
 
     /**
-     * Returns the index that the client has seen, and rejects a token of another cluster. A joining node does not know
-     * its cluster yet; the session itself then detects a mismatch later.
+     * Returns the highest log index that the client has seen in this group, or 0. Throws if the client's session token
+     * belongs to another cluster.
+     *
+     * <p>A joining node skips that check, because it does not know its cluster id yet. The session detects the mismatch
+     * when it records the next position.
      */
     private long seen() {
         SessionToken token = session.token(name()).orElse(null);

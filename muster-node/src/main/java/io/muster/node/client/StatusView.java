@@ -78,8 +78,8 @@ public final class StatusView {
     }
 
     /**
-     * Returns whether any leader had a quorum recently. This bridges a leadership transfer, during which all nodes
-     * would otherwise be unready and be dropped by a load balancer.
+     * Returns whether a leader of any term had a quorum within the last 1.5 election timeouts. Earlier terms count so
+     * that nodes stay ready during a leadership transfer. Otherwise a load balancer would drop all of them at once.
      */
     public boolean quorum(PublishedStatus seen, long now) {
         return age(seen.quorumContact(), now)
@@ -98,7 +98,10 @@ public final class StatusView {
         return sure ? context.nameOf(leader) : null;
     }
 
-    /** Returns whether waiting is pointless, because this node is about to stop and cannot reach the quorum. */
+    /**
+     * Returns whether this node is about to stop and cannot reach the group's quorum, so that callers should stop
+     * waiting for the group.
+     */
     public boolean isAbandoned(PublishedStatus seen) {
         return Abandonment.applies(context, seen);
     }

@@ -68,7 +68,10 @@ public final class Watches implements Conditions {
         }
     }
 
-    /** Creates the conditions of a group. The given view is used until {@link #setView} replaces it. */
+    /**
+     * Creates an empty set of watches for a group. They are evaluated against {@code view} until {@link #setView}
+     * replaces it.
+     */
     public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView view) {
         this.notices = new NoticeHub(group, environment);
         this.group = group;

@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointHistory {
     static final int KEPT = 16;
 
-    /** The pause after a digest, as a multiple of its duration. It limits the share of an applier's time. */
+    /**
+     * The pause between two digests (hashes of the whole state), as a multiple of the time that one digest takes. It
+     * limits hashing to about 2% of the applier thread's time.
+     */
     private static final int COST_RATIO = 50;
 
-    /** A digest that takes longer stalls calls noticeably, so it runs much more rarely and not between writes. */
+    /**
+     * The duration above which hashing the whole state counts as expensive, because it stalls calls noticeably. Such a
+     * state is hashed much more rarely and not between writes, unless replicas are known to differ.
+     */
     private static final long EXPENSIVE_NANOS = 100_000_000L;
 
     private static final int EXPENSIVE_RATIO = 600;
@@ -56,10 +62,10 @@ final class CheckpointHistory {
     }
 
     /**
-     * Sets how often digests are taken.
+     * Sets the factors that determine how often the whole state is hashed.
      *
      * @param groups how many groups share the applier's time
-     * @param differs whether a difference is known, which justifies expensive digests
+     * @param differs whether replicas are known to differ, which justifies hashing even if it is slow
      */
     void pace(int groups, boolean differs) {
         sharers = groups;
@@ -88,7 +94,10 @@ final class CheckpointHistory {
         return own;
     }
 
-    /** Takes a checkpoint of a state that gets no writes; returns null if it is too early or nothing has changed. */
+    /**
+     * Hashes the state of a group that gets no writes, and returns the new checkpoint. Returns null if the previous
+     * hash is too recent, or if the checkpoint equals the previous one.
+     */
     @Nullable
     Own takeIdle() {
         if (context.now() - digestedAt < Math.max(SECOND_NANOS, pauseNanos())) {

@@ -83,7 +83,10 @@ public final class DivergenceDetector {
         }
     }
 
-    /** Starts over, because a snapshot has replaced the state. */
+    /**
+     * Discards all recorded hashes, known differences and any running repair, because a snapshot has replaced the
+     * state.
+     */
     public void onRestored(long logMillis) {
         this.logMillis = logMillis;
         history.restart(logMillis);

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the results of the entries between two checkpoints, to name the first entry at which replicas differ. */
 final class ResultTrail {
-    /** The maximum number of entries between two checkpoints. */
+    /**
+     * The maximum number of log entries between two checkpoints, which are the indexes at which replicas compare
+     * hashes.
+     */
     static final int ENTRIES_MAX = 1 << 14;
 
     private static final long MIXER = 0x9E3779B97F4A7C15L;
@@ -44,7 +47,10 @@ final class ResultTrail {
         return Payload.wrap(bytes.array());
     }
 
-    /** Returns the first index at which a peer's trail differs from this one, or the given index if it shows none. */
+    /**
+     * Compares a peer's per-entry result hashes with this replica's, and returns the log index of the first entry whose
+     * hashes differ. Returns {@code index} if all compared hashes are equal.
+     */
     long firstDifference(Payload theirs, long index) {
         ShortBuffer other = ByteBuffer.wrap(theirs.toArray()).asShortBuffer();
         for (int i = 0; i < Math.min(size, other.limit()); i++) {
@@ -55,7 +61,10 @@ final class ResultTrail {
         return index;
     }
 
-    /** Returns the method that the entry at an index ran; empty if it ran none or is not in this trail. */
+    /**
+     * Returns the name of the application method that the entry at a log index ran. The name is empty if the entry ran
+     * none or lies outside the recorded range.
+     */
     String method(long index) {
         return index > from && index <= from + size ? methods[(int) (index - from - 1)] : "";
     }

@@ -52,7 +52,7 @@ final class StateDonor {
         }
     }
 
-    /** Drops a state that the peer has stopped fetching. */
+    /** Frees the encoded copy of the state if the diverged peer has stopped requesting chunks of it. */
     void tick(long now) {
         if (now - busyUntil >= 0) {
             encoded = null;

@@ -41,7 +41,7 @@ final class StateRepair {
         this.donors = donors;
     }
 
-    /** Starts a transfer from the next donor. */
+    /** Starts to download the state from the next of the healthy replicas, and discards any partial download. */
     void start() {
         attempts++;
         // A donor encodes its state before it answers, which takes long for a large one.
@@ -108,7 +108,10 @@ final class StateRepair {
         }
     }
 
-    /** Installs the state if all of it is here. Returns whether the repair is done. */
+    /**
+     * Installs the state downloaded from a healthy replica, once the download is complete and this replica has applied
+     * the log up to that state's index. Returns whether the state was installed.
+     */
     boolean advance() {
         ByteBuffer bytes = received;
         if (bytes == null || bytes.hasRemaining()) {

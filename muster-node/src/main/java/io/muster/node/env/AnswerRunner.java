@@ -35,14 +35,17 @@ public final class AnswerRunner {
     }
 
     /**
-     * Defers the start of a thread while the caller submits a batch. The caller must not block until it has passed the
-     * result to {@link #endBatch}.
+     * Begins a batch of future completions, during which no thread is started for them. The caller must pass the return
+     * value to {@link #endBatch}, and must not block before that.
      */
     public boolean beginBatch() {
         return spare.compareAndSet(false, true);
     }
 
-    /** Starts a thread for the answers that were submitted since {@link #beginBatch}. */
+    /**
+     * Ends a batch, and starts a thread for the completions submitted during it. {@code begun} is the value that {@link
+     * #beginBatch} returned.
+     */
     public void endBatch(boolean begun) {
         if (begun) {
             spare.set(false);

@@ -30,7 +30,10 @@ public final class ContainerContext {
 
     private final @Nullable Executor contextual;
 
-    /** Creates a context from an executor that runs each task on the calling thread. */
+    /**
+     * Wraps an executor that runs each task on the calling thread with the application server's context applied. Null
+     * stands for no context.
+     */
     ContainerContext(@Nullable Executor contextual) {
         this.contextual = contextual;
     }
@@ -54,7 +57,10 @@ public final class ContainerContext {
         }
     }
 
-    /** Runs a task once on the calling thread, and throws what the task throws. */
+    /**
+     * Runs a task exactly once on the calling thread, in the application server's context if the server grants it. Any
+     * exception of the task propagates.
+     */
     public void run(Runnable task) {
         if (contextual == null) {
             task.run();
@@ -91,8 +97,8 @@ public final class ContainerContext {
         }
 
         /**
-         * Runs the task if the server did not, and otherwise rethrows its failure. That includes checked exceptions,
-         * which Kotlin code throws without declaring them.
+         * Runs the task now if the application server never started it. Otherwise rethrows the task's failure, if any.
+         * That includes checked exceptions, which Kotlin code throws without declaring them.
          */
         @SuppressWarnings("unchecked") // erased, so the cast checks nothing
         <E extends Throwable> void finish() throws E {

@@ -40,7 +40,7 @@ public final class EventHub {
         this(environment, ContainerContext.NONE);
     }
 
-    /** Creates a hub whose listeners run in a context. */
+    /** Creates a hub that calls its listeners in the given application server context. */
     public EventHub(NodeEnvironment environment, ContainerContext context) {
         this.context = context;
         this.environment = environment;
@@ -70,7 +70,10 @@ public final class EventHub {
         start();
     }
 
-    /** Sets the node's id and its static groups, whose events the log summarizes if they belong to the services. */
+    /**
+     * Sets this node's id and the names of the groups declared at startup. The names identify the groups of Muster's
+     * built-in services, whose events share log lines.
+     */
     public void describe(String node, List<String> names) {
         self = node;
         lock.lock();

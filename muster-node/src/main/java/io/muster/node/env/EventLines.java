@@ -28,8 +28,8 @@ final class EventLines {
     private Set<String> services = Set.of();
 
     /**
-     * Sets the names of the static groups. The first group's events are never summarized, so that membership changes
-     * are logged once.
+     * Selects from the given group names those of Muster's built-in services, whose events share log lines. The first
+     * group is never selected, so that one group still logs each membership change.
      */
     void groups(List<String> names) {
         services = names.stream()

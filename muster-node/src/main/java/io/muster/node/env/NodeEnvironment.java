@@ -133,7 +133,10 @@ public interface NodeEnvironment {
         run(name, task);
     }
 
-    /** Rethrows a failure caught from user code if it must end the thread. Only a simulated crash must. */
+    /**
+     * Rethrows a failure caught from user code if the failure must end the thread. The default does nothing. The
+     * simulator overrides it to rethrow the throwable with which it simulates a crash.
+     */
     default void rethrowIfFatal(Throwable failure) {}
 
     /** Starts a thread for {@link io.muster.Host#start}; what the task throws goes to {@code onFailure}. */
@@ -157,7 +160,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Creates a worker for a duty, without starting it.
+     * Creates the worker that runs the iterations of a {@link Duty}, by default on a dedicated thread. The worker is
+     * not started.
      *
      * @param onFailure called once, before {@link Duty#close}, if an iteration throws
      */

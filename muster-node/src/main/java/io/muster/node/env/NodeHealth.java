@@ -237,7 +237,11 @@ public final class NodeHealth {
         };
     }
 
-    /** Returns why local reads are refused, or null. A failed log does not invalidate the state in memory. */
+    /**
+     * Returns the exception for a local read if the node has stopped, its state machine has failed, or it is still
+     * replaying its log; otherwise null. A log failure does not prevent local reads, because the state in memory stays
+     * valid.
+     */
     public @Nullable MusterException localReadRefusal(boolean recovered) {
         Failure seen = failure.get();
         if (phase.get() == Phase.STOPPED || (seen != null && seen.part == Part.APPLIER)) {

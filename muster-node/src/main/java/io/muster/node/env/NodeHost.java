@@ -26,7 +26,7 @@ public final class NodeHost implements Host {
     private final SystemTasks system = new OwnTasks();
 
     /**
-     * Creates the host of a node.
+     * Creates the {@link Host} through which code on a node starts tasks, waits and reads the time.
      *
      * @param classLoader the context class loader of tasks
      * @param context the context of tasks that may run the application's code

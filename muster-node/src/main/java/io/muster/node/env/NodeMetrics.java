@@ -37,7 +37,7 @@ public final class NodeMetrics {
 
     private final NodeTelemetry telemetry;
 
-    /** Creates metrics whose telemetry traces no writes. */
+    /** Creates metrics with the tracing of writes disabled. */
     public NodeMetrics() {
         this(new NodeTelemetry("", 0));
     }

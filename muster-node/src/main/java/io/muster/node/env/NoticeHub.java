@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NoticeHub {
     /**
-     * The maximum backlog of a subscriber. At this size, the next batch discards the backlog and sends a reset instead.
+     * The maximum number of notices queued for one subscriber. If more arrive, the queue is discarded and the
+     * subscriber gets a reset, which tells it that it has missed notices.
      */
     static final int WAITING_MAX = 10_000;
 
@@ -30,7 +31,8 @@ public final class NoticeHub {
     private final String group;
     private final NodeEnvironment environment;
     private final ReentrantLock lock = new UnqueuedLock();
-    // Replaced on change, so that the applier can start deliveries after it has released the lock.
+    // The current subscriptions. The list is copied on each change, so that the applier can iterate over it after
+    // releasing the lock.
     private volatile List<Subscription> subscriptions = List.of();
     private long applied;
     // Whether a subscriber has asked that followers learn of the commit at once. Confined to the applier.
@@ -39,7 +41,10 @@ public final class NoticeHub {
     /** A published object and the log index of its command. */
     public record Notice(long index, Object value) {}
 
-    /** The notices up to an index, or a reset at that index if there are none. */
+    /**
+     * The notices that commands have published up to a log index. An empty list stands for a reset, which tells the
+     * subscriber that it may have missed notices up to that index.
+     */
     private record Batch(long index, List<Notice> notices) {
         int weight() {
             return Math.max(1, notices.size());
@@ -93,7 +98,10 @@ public final class NoticeHub {
         return false;
     }
 
-    /** Returns whether a subscriber has asked, since the last call, that the commit be announced. Applier only. */
+    /**
+     * Returns whether a subscriber has asked, since the last call, that the leader send its commit index to the
+     * followers at once. Only the applier thread calls this.
+     */
     public boolean takeAnnouncement() {
         boolean asked = announce;
         announce = false;

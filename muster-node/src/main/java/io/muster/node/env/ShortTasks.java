@@ -61,7 +61,9 @@ public final class ShortTasks {
         }
     }
 
-    /** Starts the queued tasks, until a thread fails to start again. */
+    /**
+     * Tries again to start a thread for each queued task, in order. Stops at the first thread that cannot be started.
+     */
     public void retry() {
         for (Task task = waiting.peek(); task != null; task = waiting.peek()) {
             try {

@@ -127,7 +127,10 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         return Collections.unmodifiableSortedMap(groups);
     }
 
-    /** Returns the number of completed deletions. */
+    /**
+     * Returns a counter of group deletions. A {@link Create} command carries the value that its sender saw, and is
+     * refused if the counter has changed since.
+     */
     public long ended() {
         return ended.get();
     }
@@ -211,9 +214,11 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     /**
-     * Returns whether the remaining members of a deleted group cannot form a quorum. No unknown newer configuration can
-     * be committed, because it would have needed a member that has left. A group that has permanently lost its quorum
-     * ends when all voters of the catalog have left it.
+     * Returns whether a deleted group can no longer commit writes, so that its name may be reused. This is so once the
+     * members that still run it cannot form a quorum. A newer configuration cannot have been committed unnoticed,
+     * because one of the members that have stopped the group would have reported it.
+     *
+     * <p>If the group has lost too many members for that, it suffices that all voters of the catalog have stopped it.
      */
     private boolean isOver(Listed group) {
         return Membership.decode(Payload.wrap(group.members)).electorate().blockedBy(group.left::contains)

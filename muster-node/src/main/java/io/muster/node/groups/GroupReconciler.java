@@ -113,7 +113,10 @@ public final class GroupReconciler {
     private long followAt;
     private Set<String> misaligned = Set.of();
 
-    /** Creates a reconciler. {@code catalogGroup} is the group that replicates the catalog. */
+    /**
+     * Notes which groups created at run time have data on this node, but starts none yet. {@code catalogGroup} is the
+     * Raft group that replicates {@code catalog}, the list of such groups.
+     */
     public GroupReconciler(
             GroupFactory factory,
             GroupTable table,
@@ -405,8 +408,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Aligns the members of the groups that this node leads with those of the catalog, if a difference persists. A
-     * group misses a membership change while it is being created or has no leader.
+     * Changes the members of each created group that this node leads to the members of the catalog group, if they
+     * differ at two consecutive calls. They can differ because a group misses membership changes while it is being
+     * created or has no leader.
      */
     private void alignMembers() {
         Status model = catalogGroup.driver().snapshot().status();

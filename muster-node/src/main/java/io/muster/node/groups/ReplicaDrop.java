@@ -36,8 +36,8 @@ final class ReplicaDrop {
     private volatile boolean returned;
 
     /**
-     * Starts the removal by freezing the replica. {@code without} is a committed entry as of which this node is not a
-     * member.
+     * Starts to remove a local replica, which receives no further input from now on. {@code without} is a committed
+     * entry as of which this node is not a member of the group.
      */
     ReplicaDrop(LocalGroup group, EntryId without, NodeLoop loop, NodeStorage storage, ReplicaFloors floors, long now) {
         this.group = group;

@@ -62,8 +62,9 @@ public final class ShardDirectory {
     private long sendAt;
 
     /**
-     * Loads each group's voting restriction from the {@link ReplicaFloors} and creates the directory. Returns null if
-     * every group is replicated on all nodes.
+     * Creates the directory of shard leaders and members, or returns null if every group is replicated on all nodes. In
+     * both cases it first passes the stored {@link ReplicaFloors} to the groups, so that a replica whose log was
+     * dropped does not vote too early.
      */
     public static @Nullable ShardDirectory open(
             GroupFactory node, GroupTable table, Requests requests, NodeStorage storage) {

@@ -56,7 +56,7 @@ final class ApplyHandoff {
         }
     }
 
-    /** Returns whether the group needs the next tick. */
+    /** Returns whether entries were queued without waking the applier thread, so that the next tick must wake it. */
     boolean waits() {
         return sleeping != null;
     }

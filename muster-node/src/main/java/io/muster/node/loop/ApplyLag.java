@@ -43,8 +43,9 @@ public final class ApplyLag {
     }
 
     /**
-     * Removes the request to quiesce from a heartbeat that may be stale. A quiescent follower counts as in contact, and
-     * would never learn which commits it has missed.
+     * Clears a heartbeat's request to quiesce (to expect no further heartbeats) if the heartbeat may have been buffered
+     * during a process pause. A follower that obeyed the stale request would consider itself in contact with the
+     * leader, and would never learn which commits it has missed.
      */
     Message withoutStaleQuiesce(Message message, long tick) {
         if (tick > awayUntil || !(message instanceof Message.Heartbeat beat)) {

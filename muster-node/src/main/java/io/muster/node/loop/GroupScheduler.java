@@ -54,7 +54,10 @@ final class GroupScheduler {
         reindex();
     }
 
-    /** Renumbers the groups. Their due ticks are lost, so all get the next tick. */
+    /**
+     * Updates each group's array index after groups were added or removed. This clears the record of when each group is
+     * due, so all groups receive the next tick.
+     */
     private void reindex() {
         due = new long[groups.length];
         for (int i = 0; i < groups.length; i++) {

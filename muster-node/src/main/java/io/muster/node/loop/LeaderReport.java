@@ -13,10 +13,10 @@ import io.muster.raft.Status;
  * @param settled whether that configuration is committed and not joint
  */
 public record LeaderReport(long leader, EntryId commit, Membership members, boolean settled) {
-    /** The state before the first report. */
+    /** The placeholder without a leader or members, used until a shard's leader has sent a report. */
     public static final LeaderReport NONE = new LeaderReport(0, EntryId.ZERO, Membership.NONE, false);
 
-    /** Returns the report of a leader that has committed an entry of its term. */
+    /** Creates a report from a leader's status. The leader must have committed an entry of its current term. */
     public static LeaderReport of(Status leading) {
         return new LeaderReport(
                 leading.leader(),

@@ -64,7 +64,10 @@ final class PendingReads {
         this.leader = new Lane(seed | 1L, true);
     }
 
-    /** Reads that share ReadIndex requests. The lowest bit of a request id identifies the lane. */
+    /**
+     * A queue of reads that share ReadIndex requests. There is one for lease reads and one for quorum reads; the lowest
+     * bit of a request id tells them apart.
+     */
     private final class Lane {
         private final boolean byLease;
         private List<ReadCall> fresh = new ArrayList<>();
@@ -168,7 +171,10 @@ final class PendingReads {
         }
     }
 
-    /** Starts the next round or repeats an overdue request, at the end of a loop iteration. */
+    /**
+     * Sends a ReadIndex request for the waiting reads if none is in flight, or repeats an overdue one. Called at the
+     * end of each event loop iteration.
+     */
     void sendRequests(long now) {
         quorum.sendRequests(now);
         leader.sendRequests(now);

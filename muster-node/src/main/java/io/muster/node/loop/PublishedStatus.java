@@ -22,7 +22,10 @@ public record PublishedStatus(
         int proposals,
         long quorumContact,
         @Nullable LeaderReport remote) {
-    /** Returns a copy whose last quorum contact is no later than a tick, even if the group is quiescent. */
+    /**
+     * Returns a copy whose last quorum contact is no later than the given tick. This also limits an idle group without
+     * heartbeats, whose contact is otherwise assumed to continue.
+     */
     PublishedStatus heardUntil(long tick) {
         return new PublishedStatus(
                 status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick), remote);

@@ -43,7 +43,10 @@ public final class ReadLeases {
         }
     }
 
-    /** Records that the state includes everything committed at a time. Only the event loop calls this. */
+    /**
+     * Records that the local state includes every entry that was committed at the monotonic time {@code askedAt}. Only
+     * the event loop calls this.
+     */
     public void caughtUpAsOf(long askedAt) {
         if (!known || askedAt - caughtUpAt > 0) {
             caughtUpAt = askedAt;

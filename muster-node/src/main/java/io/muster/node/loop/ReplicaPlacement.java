@@ -58,8 +58,9 @@ public final class ReplicaPlacement {
     }
 
     /**
-     * Sets the log index up to which configuration entries give this node no vote, because it has since dropped or lost
-     * its log. A negative index removes the restriction.
+     * Prevents this node from voting on the basis of configuration entries up to a log index. The node has dropped or
+     * lost its log since those entries, so it lacks what it acknowledged then. A negative index removes the
+     * restriction.
      */
     public void floor(long index) {
         floor = index;

@@ -26,7 +26,10 @@ final class StateTraffic {
         outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
     }
 
-    /** Passes a peer's message to the divergence checks. Null stands for a new connection. */
+    /**
+     * Passes a peer's message to the applier thread, which compares replicas to detect divergence. A null payload
+     * reports that the peer has connected.
+     */
     void onCheck(long peer, @Nullable Payload payload) {
         if (group.state().isCompared()) {
             outlets.applier(group.id()).offer(new ApplyTask.FromPeer(group.id(), group.state(), peer, payload));
@@ -41,9 +44,12 @@ final class StateTraffic {
     }
 
     /**
-     * Answers a peer's request for a snapshot. A leader declines a request for any recent snapshot, to save its
-     * bandwidth; the peer asks for the leader's specific snapshot if no follower has one. A follower declines too while
-     * replicas differ, so that only the leader's state is copied.
+     * Passes a peer's request for a snapshot to the snapshot thread, or declines it. A replica without a usable state
+     * declines all requests.
+     *
+     * <p>A peer first asks for any recent snapshot. The leader declines that to save its bandwidth; if no follower has
+     * one, the peer then asks for the exact snapshot that the leader offered. While replicas differ, followers decline
+     * too, so that only the leader's state is copied.
      */
     void onSnapshotRequest(long peer, Call.SnapshotAsk ask, boolean leads, boolean frozen) {
         boolean declines = leads || group.state().divergence() != null;

@@ -38,7 +38,10 @@ final class StatusPublisher {
         return lag;
     }
 
-    /** Records that this node was paused since a tick, so that it heard no peer after that. */
+    /**
+     * Records that this process was paused from {@code sinceTick} until {@code tick}. That period does not count as
+     * contact with a quorum.
+     */
     void onPause(long sinceTick, long tick) {
         lag.away(tick + group.config().timing().heartbeatTicks());
         published = published.heardUntil(sinceTick);

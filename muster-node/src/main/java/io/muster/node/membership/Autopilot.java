@@ -22,7 +22,8 @@ import java.util.List;
 @ConfinedTo("loop")
 final class Autopilot {
     /**
-     * Promotion is attempted for a learner within this many entries of the log's end. The core makes the exact check.
+     * The number of entries by which a learner may trail the leader's log when its promotion is attempted. The Raft
+     * core then checks exactly whether the learner has caught up.
      */
     private static final long NEARLY_ENTRIES = 1024;
 
@@ -31,7 +32,7 @@ final class Autopilot {
     // The configuration at the last check. The check is skipped while it and {@code peerVersion} are unchanged.
     private Membership known = Membership.NONE;
     private long peerVersion;
-    // Whether the check must be repeated even with unchanged inputs.
+    // Whether {@link #due} must look for changes again even if the configuration and the peers are unchanged.
     private boolean pending;
     private boolean keepsMembers;
     // The time at which the leader writes the known data directory ids to the configuration, even if some members have
@@ -175,9 +176,11 @@ final class Autopilot {
     }
 
     /**
-     * Returns whether to append a configuration only to record directory ids. The first entry has none, and with them
-     * any member can detect that a peer has lost its data. Waits briefly for missing members, so that one entry covers
-     * all.
+     * Returns whether to append a configuration entry whose only purpose is to record the ids of the members' data
+     * directories. The initial configuration lacks these ids, and with them any member can detect that a peer has lost
+     * its data.
+     *
+     * <p>While some ids are unknown, returns false for up to two election timeouts, so that one entry can record all.
      */
     private boolean isWorthAnEntry(Membership group, List<Membership.Change> names, long now) {
         if (group.members().size() == 1) {

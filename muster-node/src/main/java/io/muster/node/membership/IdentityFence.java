@@ -35,7 +35,8 @@ public final class IdentityFence {
     private boolean disowned;
 
     /**
-     * Creates the fence of a group.
+     * Creates the message filter of one group, which drops the votes and acknowledgements of members whose data
+     * directory was replaced.
      *
      * @param newest supplies the newest configuration, even if uncommitted; otherwise two up-to-date members could wait
      *     forever for a third
@@ -44,7 +45,11 @@ public final class IdentityFence {
         this(group, self, others, newest, () -> true);
     }
 
-    /** Creates a fence that also keeps this node out of elections while its log is not {@code complete}. */
+    /**
+     * Creates the message filter of one group, which drops the votes and acknowledgements of members whose data
+     * directory was replaced. It also keeps this node out of elections while {@code complete} returns false, that is,
+     * while the local log may lack entries that this node has acknowledged.
+     */
     public IdentityFence(
             int group, long self, PeerAdmission others, Supplier<Membership> newest, BooleanSupplier complete) {
         this.complete = complete;
@@ -75,9 +80,11 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns whether to accept a ReadIndex or TimeoutNow message from a peer. A peer whose readmission is not yet in
-     * all local logs is judged by this group's configuration alone, because the log of a group that removed this node
-     * stays stale.
+     * Returns whether to accept a ReadIndex or TimeoutNow message from a peer.
+     *
+     * <p>If the peer was readmitted with a new data directory that some local log does not record yet, this group's
+     * configuration alone decides. Waiting for all logs could take forever, because a group that has removed this node
+     * no longer updates its log here.
      */
     private boolean mayAsk(long key) {
         return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
@@ -93,9 +100,11 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns whether the group's log can be trusted for voting. An empty log may have been lost, since every initial
-     * member has the first entry. The exception is a static group on a node that was never quarantined, which may
-     * simply have joined later.
+     * Returns whether this node may vote in the group, judging by whether its log could have been lost. An empty log
+     * suggests a loss, because every initial member writes the first entry.
+     *
+     * <p>An empty log is accepted on a node without storage. It is also accepted in a group declared at startup if this
+     * node has never lost its data, because the node may simply have joined later.
      */
     private boolean began() {
         return !newest.get().members().isEmpty() || !others.hasStorage() || (group >= 0 && !others.wasQuarantined());

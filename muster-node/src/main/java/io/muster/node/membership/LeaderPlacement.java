@@ -38,7 +38,7 @@ public final class LeaderPlacement {
     private final LeaderPriority priority;
     private final LogStallDetector stallDetector = new LogStallDetector();
     private boolean leads;
-    // The term in which this node began a transfer, 0 if it did not.
+    // The term in which this node began to transfer its leadership, or 0 if it has not.
     private long transferTerm;
     // The voter that was last asked to take over leadership because this node's disk is full, or 0.
     private long rotatedTo;

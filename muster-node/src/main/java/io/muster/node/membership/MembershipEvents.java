@@ -17,7 +17,10 @@ public final class MembershipEvents {
     private final String self;
     private Membership reported;
 
-    /** Creates a source that reports changes relative to the {@code known} members. */
+    /**
+     * Creates the source of one group's membership events. The first events describe the changes since the
+     * configuration {@code known}.
+     */
     public MembershipEvents(String group, String self, Membership known) {
         this.group = group;
         this.self = self;

@@ -12,7 +12,10 @@ enum AdmissionDecision {
      * directory that the log lists.
      */
     RECORD,
-    /** Other members have readmitted the peer, and this node's log is behind. */
+    /**
+     * The peer has a new data directory with which other members have readmitted it, but this node's log does not
+     * record that yet.
+     */
     EXPECT,
     /** The directory is an old copy, or a second process uses a copy of it. */
     ROLLED_BACK,

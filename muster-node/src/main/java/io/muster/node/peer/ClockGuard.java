@@ -106,7 +106,7 @@ public final class ClockGuard implements InstantSource {
         own = NONE;
     }
 
-    /** Answers a query, or records a response. */
+    /** Replies to a peer's query for this node's wall-clock time, or records the time in a peer's response. */
     public void received(long peer, DirectCall.Clock call) {
         if (!offsets.containsKey(peer)) {
             return;
@@ -160,7 +160,10 @@ public final class ClockGuard implements InstantSource {
         skew = own - reference;
     }
 
-    /** Queries the voters when that is due, and warns of a wrong clock. */
+    /**
+     * Periodically asks the voters for their wall-clock times, and logs a warning if this node's clock keeps differing
+     * from their median by more than the allowed skew.
+     */
     void tick() {
         long now = monotonic();
         if (now - updatedAt < UPDATE_MILLIS) {

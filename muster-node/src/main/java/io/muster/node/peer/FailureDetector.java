@@ -126,7 +126,10 @@ public final class FailureDetector {
         return silenceMax - configuredSilence;
     }
 
-    /** Returns whether the peer was connected and within the silence limit at the last tick. */
+    /**
+     * Returns whether, at the last tick, a peer was connected and had sent a message recently enough to count as
+     * reachable. Always true for this node.
+     */
     public boolean alive(long key) {
         Contact peer = peers.get(key);
         return key == self || (peer != null && peer.up);

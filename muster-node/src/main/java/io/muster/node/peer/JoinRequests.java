@@ -13,7 +13,7 @@ import java.util.Map;
 /** Holds the pending requests of nodes that want to be admitted or readmitted. */
 @ConfinedTo("loop")
 public final class JoinRequests {
-    /** A request expires after this time. A waiting node repeats it at least every two seconds. */
+    /** How long a join request is kept. A node that still waits repeats its request at least every two seconds. */
     static final long TTL_NANOS = 10_000_000_000L;
 
     private static final int MAX = 64;
@@ -64,7 +64,10 @@ public final class JoinRequests {
         claims.keySet().removeIf(key -> before.member(key) != null && now.member(key) == null);
     }
 
-    /** Drops expired and fulfilled requests. A fulfilled one could otherwise undo a later removal. */
+    /**
+     * Drops the join requests that have expired or been fulfilled. A fulfilled request that was kept would add its node
+     * again after a later removal.
+     */
     void tick(long now, LoggedMembership logs) {
         if (!claims.isEmpty()) {
             claims.entrySet()

@@ -77,8 +77,8 @@ public final class LocalIdentity {
     }
 
     /**
-     * Handles a peer's report that it recorded another data directory for this node. Quarantines this node unless the
-     * peer's log is outdated. {@code peer} is 0 if the sender is unknown.
+     * Handles a peer's report that it recorded another data directory for this node. Unless the peer's log is outdated,
+     * this node is quarantined: it does not vote until it is readmitted. {@code peer} is 0 if the sender is unknown.
      */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
@@ -134,7 +134,10 @@ public final class LocalIdentity {
         rejectedAt = environment.nanoTime();
     }
 
-    /** Ends the quarantine once the log names this directory, and expires old rejections. */
+    /**
+     * Lets a quarantined node vote again once the committed configurations record its data directory. Also forgets a
+     * handshake rejection that peers have stopped repeating.
+     */
     void tick(long now, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
         if (own.quarantined() && logs.name(self, own.data())) {

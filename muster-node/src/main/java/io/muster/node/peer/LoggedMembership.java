@@ -68,7 +68,10 @@ record LoggedMembership(
         return member != null && MemberInfo.of(member).data() == data;
     }
 
-    /** Returns whether any static group lacks the node. */
+    /**
+     * Returns whether a node is missing from the newest configuration of any group that was declared at startup and is
+     * replicated on all members.
+     */
     boolean lacks(long key) {
         return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
@@ -97,8 +100,11 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether all groups of a node have committed its directory id. False while a joint configuration demotes
-     * the node, because its outgoing vote belongs to the old directory.
+     * Returns whether every group that lists a node has committed {@code data} as the id of the node's data directory.
+     * Returns false if no group lists the node.
+     *
+     * <p>Also returns false while a joint configuration demotes the node, because its vote in the old configuration
+     * belongs to its previous directory.
      */
     boolean name(long key, long data) {
         boolean found = false;
@@ -130,9 +136,11 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether the newest configuration of every group that has the node lists this directory as a learner
-     * without an outgoing vote. A leader appends such an entry only after the change that ended any earlier vote is
-     * committed.
+     * Returns whether every group that lists a node lists it as a learner with the data directory id {@code data}, and
+     * without a vote in the old half of a joint configuration.
+     *
+     * <p>These configurations need not be committed. A leader appends one only after committing the change that took
+     * away any earlier vote of the node.
      */
     boolean admittedAsLearner(long key, long data) {
         return known()

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Gives the groups of a node access to its transport, peers, health and metrics. */
 public final class NodeContext implements NodePorts {
     /**
-     * The divisor of the segment size that limits the bytes in flight while no further log segment can be allocated.
-     * The limit protects the space reserved for votes and membership changes.
+     * The number by which the segment size is divided to get the maximum bytes of writes in flight while the disk has
+     * no room for another log segment. The limit keeps writes from using up the space reserved for votes and membership
+     * changes.
      */
     private static final int UNDERWAY = 16;
 

@@ -41,16 +41,23 @@ public record NodeMetadata(
     static final int MET_MAX = 240;
 
     /**
-     * The number of recent process start ids that are kept. An old copy of the directory is detected unless it was
-     * started more often than this without meeting a peer.
+     * The number of incarnation ids that are stored; each start of the process has its own. A peer detects an old copy
+     * of this data directory because the copy lacks the id that the peer saw last. The check misses a copy that was
+     * started more than this many times before meeting the peer.
      */
     static final int INCARNATIONS_MAX = 32;
 
-    /** A peer's directory id, start count and incarnation at its last handshake. */
+    /**
+     * What a peer reported at its last handshake: the id of its data directory, the number of starts with that
+     * directory, and its incarnation (the id of the running process).
+     */
     public record Met(long data, long starts, long incarnation) {
         /**
-         * Returns why a directory with the same id must be an old or duplicate copy, or null if it is consistent. An
-         * old copy can reach the same start count again, but not with the same incarnations.
+         * Compares a peer's new handshake with this record. Returns why the peer must be running on an old or duplicate
+         * copy of its data directory, or null if nothing suggests that.
+         *
+         * <p>Start counts alone are not enough, because an old copy can reach the same count again. Its starts then
+         * have different incarnation ids.
          *
          * @param earlier the peer's earlier incarnations, newest first
          * @param metBy the node that made this record, for the message
@@ -97,7 +104,7 @@ public record NodeMetadata(
         return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
     }
 
-    /** Returns a copy with a new directory id and only the current incarnation. */
+    /** Returns a copy with a new data directory id, in which the current start counts as the first. */
     public NodeMetadata with(long newData) {
         return new NodeMetadata(
                 newData,
@@ -111,19 +118,25 @@ public record NodeMetadata(
                 incarnations.stream().limit(1).toList());
     }
 
-    /** Returns the id of the current incarnation, or 0 if there is none. */
+    /** Returns the id of the latest recorded start of the process, or 0 if none is recorded. */
     public long incarnation() {
         return incarnations.isEmpty() ? 0 : incarnations.getFirst();
     }
 
-    /** Returns a quarantined copy with a new id, for a directory that was rolled back. */
+    /**
+     * Returns the metadata for a data directory that has turned out to be an old copy. The directory gets a new id, and
+     * the node must not vote until it is readmitted.
+     */
     public NodeMetadata renewed(long newData) {
         return with(newData).inQuarantine();
     }
 
     /**
-     * Returns whether a configuration's entry for this node refers to this directory. A group's first entry may have no
-     * directory id. It then refers to an initial voter or, in a static group, to a {@link #resident} node.
+     * Returns whether a configuration that lists this node means this data directory, and not one that the node has
+     * lost.
+     *
+     * <p>A group's first configuration may record no directory id. It means this directory if the node bootstrapped the
+     * cluster with it, or if the group is declared at startup and {@link #resident} is true.
      *
      * @param named the directory id in the configuration, or 0
      */
@@ -142,8 +155,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns whether the handshake of a peer with a newer configuration proves this directory to be replaced or
-     * outdated, although the directory lists this node as the only voter.
+     * Returns whether a peer's handshake proves that this node has lost its data or runs on an old copy. Called when
+     * the local log lists this node as the only voter, but an unknown peer reports a newer configuration.
      *
      * @param young whether this node has just started
      */
@@ -157,12 +170,18 @@ public record NodeMetadata(
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
     }
 
-    /** Returns a quarantined copy, which no longer counts as an initial voter. */
+    /**
+     * Returns a copy for a node whose data directory the members have rejected. The node must not vote until it is
+     * readmitted, and no longer counts as an initial voter.
+     */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, incarnations);
     }
 
-    /** Returns a copy whose quarantine has ended. */
+    /**
+     * Returns a copy for a node that the cluster has readmitted, so that it may vote again. {@code configured} becomes
+     * {@link #namedAt}.
+     */
     NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);
     }

@@ -88,7 +88,7 @@ public final class NodeMetadataFile {
         }
     }
 
-    /** Returns whether the file has both slots. A full disk can leave it truncated. */
+    /** Returns whether the file is long enough for both copies of the metadata. A full disk can leave it truncated. */
     private static boolean isWhole(LogDevice device) {
         try (LogDevice.File file = device.open(NAME)) {
             return file.size() >= 2L * SLOT;
@@ -196,8 +196,9 @@ public final class NodeMetadataFile {
     }
 
     /**
-     * Rewrites and syncs the current slot, which may exist only in the page cache if the last run's fsync failed or
-     * never ran. An fsync alone is not enough, because Linux marks pages as clean after a failed one.
+     * Rewrites and syncs the newest copy of the metadata. That copy may exist only in the page cache if the previous
+     * process's fsync failed or never ran. An fsync alone is not enough, because Linux marks pages as clean after a
+     * failed one.
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {

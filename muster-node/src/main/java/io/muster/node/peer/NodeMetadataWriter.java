@@ -32,7 +32,7 @@ public final class NodeMetadataWriter {
     }
 
     /**
-     * Sets the callbacks, before the first change.
+     * Sets the callbacks for the outcome of each write. Must be called before the first {@link #change}.
      *
      * @param durably called on another thread after each write
      * @param failed called on another thread if a write fails; no further write follows
@@ -62,7 +62,7 @@ public final class NodeMetadataWriter {
         return version.number;
     }
 
-    /** Returns the latest durable version. */
+    /** Returns the highest version number, as returned by {@link #change}, whose metadata is on disk. */
     long durable() {
         return durable;
     }

@@ -256,7 +256,11 @@ public final class PeerAdmission implements HandshakePolicy {
         }
     }
 
-    /** Handles an unknown peer. It may reveal that this single voter has lost its data and formed a second cluster. */
+    /**
+     * Handles the handshake of a peer that is not a known member. If this node is the only voter in its own log and the
+     * peer has a newer configuration, this node may have lost its data and formed a second cluster. It stops voting if
+     * the handshake proves that, and otherwise logs a warning.
+     */
     @Override
     public void unknown(Hello theirs) {
         boolean newer = theirs.info().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
@@ -291,7 +295,10 @@ public final class PeerAdmission implements HandshakePolicy {
         return rejections.text(environment.nanoTime());
     }
 
-    /** Updates this node's quarantine state, the peer records and the clock guard. Called on every tick. */
+    /**
+     * Checks whether this node or a peer has been readmitted, expires join requests, and compares the voters' clocks.
+     * Called on every tick.
+     */
     public void tick(long now) {
         identity.tick(now, logs);
         peerRegistry.tick(now, logs);

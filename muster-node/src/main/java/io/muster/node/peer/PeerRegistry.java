@@ -152,7 +152,7 @@ public final class PeerRegistry {
         return metadata.isDurable() || peer(key).metadataVersion <= metadata.durable();
     }
 
-    /** Returns a number that grows with every change of a record. */
+    /** Returns a counter that increases whenever the recorded facts about any peer change. */
     long version() {
         return version;
     }
@@ -238,7 +238,10 @@ public final class PeerRegistry {
         return labels;
     }
 
-    /** Returns whether a peer still considers itself quarantined, so that it would grant no vote. */
+    /**
+     * Returns whether a peer asked in its latest handshake to be readmitted after a data loss. Such a peer grants no
+     * votes.
+     */
     public boolean isQuarantined(long key) {
         HandshakeInfo last = of(key);
         return last != null && last.requestedAdmission().again();

@@ -54,7 +54,10 @@ final class MemberProbes {
         this.sender = sender;
     }
 
-    /** Sends the probes that are due. Times count from the creation of this object. */
+    /**
+     * Sends this node's labels to each reachable member whose probe is due, or to all of them if the labels have
+     * changed. {@code now} is in nanoseconds since this object was created.
+     */
     void poll(long now) {
         if (now - checkedAt < CHECK_NANOS) {
             return;
@@ -87,7 +90,9 @@ final class MemberProbes {
         }
     }
 
-    /** Records the labels in a probe, and returns whether they are valid. */
+    /**
+     * Records the node labels that a peer has sent in a probe. Returns false, and records nothing, if they are invalid.
+     */
     boolean onRequest(long peer, byte[] body) {
         try {
             labels.reported(

@@ -14,7 +14,10 @@ final class RequestQuota {
 
     private final Map<Long, Usage> used = new HashMap<>();
 
-    /** Counts a request; returns false if it exceeds a limit. */
+    /**
+     * Reserves capacity for one request. Returns false if the peer's open requests would exceed the limit on their
+     * number or total size.
+     */
     synchronized boolean acquire(long peer, int bytes) {
         Usage usage = used.getOrDefault(peer, new Usage(0, 0));
         if (usage.requests >= Requests.OPEN_MAX || usage.bytes + bytes > BYTES_MAX) {

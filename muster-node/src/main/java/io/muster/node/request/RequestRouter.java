@@ -47,7 +47,9 @@ public final class RequestRouter {
         }
     }
 
-    /** An open request in either direction. The deadline counts from the creation of the router. */
+    /**
+     * A sent or received request that awaits its response. Its deadline is in nanoseconds since the router was created.
+     */
     private sealed interface Open {
         long id();
 
@@ -74,9 +76,10 @@ public final class RequestRouter {
             new TreeSet<>(Comparator.comparingLong(Open::deadline).thenComparingLong(Open::id));
 
     /**
-     * Creates a router.
+     * Creates a router that wakes the event loop through {@code loop} when another thread sends a request.
      *
-     * @param incarnation makes tokens unique across restarts, so that a late response matches no new request
+     * @param incarnation the id of this start of the process; it seeds the request ids, so that a late response from
+     *     before a restart matches no new request
      */
     public RequestRouter(
             NodeContext node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {

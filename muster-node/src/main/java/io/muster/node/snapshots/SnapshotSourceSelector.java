@@ -52,7 +52,8 @@ final class SnapshotSourceSelector {
     }
 
     /**
-     * Begins a search among the followers, in the given order.
+     * Begins to search for a follower that has a snapshot at least as new as {@code offered}, the leader's. The
+     * followers are asked in the given order.
      *
      * @param number a token that no other search or download uses
      */
@@ -64,7 +65,7 @@ final class SnapshotSourceSelector {
         left.addAll(followers);
     }
 
-    /** Ends the search, whether or not the snapshot was fetched. */
+    /** Ends the current search for a follower to download from, whether or not a snapshot was downloaded. */
     void end() {
         underway = false;
         left.clear();
@@ -72,7 +73,7 @@ final class SnapshotSourceSelector {
         found = null;
     }
 
-    /** Ends the search for a deleted group. */
+    /** Ends the current search for a snapshot source if it concerns the given group, which has been deleted. */
     void forget(int id) {
         if (underway && group == id) {
             end();
@@ -95,7 +96,7 @@ final class SnapshotSourceSelector {
         return asked == 0 ? now : askedAt + timeout;
     }
 
-    /** Asks the next follower. Returns false if none is left. */
+    /** Asks the next follower whether it has a recent enough snapshot. Returns false if no follower is left to ask. */
     boolean next(long now, SnapshotWorker.Outlets out) {
         if (asked != 0) {
             avoid(asked, now);

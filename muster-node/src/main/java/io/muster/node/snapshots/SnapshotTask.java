@@ -72,7 +72,10 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A snapshot offer on a witness, which stores only the header. */
+    /**
+     * A request to store only the header of a snapshot that the leader has offered. It is used on a witness, which
+     * votes but keeps no application state.
+     */
     public static final class Head extends SnapshotTask {
         final int group;
         final SnapshotMark mark;

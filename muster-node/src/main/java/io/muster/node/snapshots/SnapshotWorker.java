@@ -62,7 +62,7 @@ public final class SnapshotWorker implements Duty {
     private record Offer(long peer, SnapshotMark mark, List<Long> followers) {}
 
     private static final int TASKS = 1 << 10;
-    /** A fetch fails when its only source has been silent for this many timeouts. */
+    /** The number of request timeouts without an answer after which a download fails, if it has no other source. */
     private static final int TRIES = 6;
 
     private static final long QUIET_NANOS = 60_000_000_000L;
@@ -169,7 +169,10 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Queues an offer, or tells the replica that the snapshot is already stored. */
+    /**
+     * Queues the download of a snapshot that the leader has offered. If one at least as new is already stored, tells
+     * the replica so instead.
+     */
     private void note(SnapshotTask.Offered offered) {
         List<SnapshotMark> here = store.marks(offered.group);
         if (!here.isEmpty()
@@ -325,7 +328,10 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Selects a source for the oldest offer and starts the fetch. Returns false while it waits for an answer. */
+    /**
+     * Selects the peer from which to download the first queued snapshot, and starts the download. Returns false if none
+     * is queued, or while a follower has yet to answer whether it has a snapshot.
+     */
     private boolean begin(long now) {
         Map.Entry<Integer, Offer> first = offers.firstEntry();
         if (first == null) {

@@ -37,7 +37,10 @@ public final class Applier implements Duty {
     public static final String NAME = "muster-apply";
 
     private static final int TASKS = 1 << 20;
-    /** The longest idle wait. Writes of other appliers' groups can make a snapshot due without waking this thread. */
+    /**
+     * The maximum time for which an idle applier sleeps. It must wake by itself, because other groups' writes to the
+     * shared log can make a snapshot of its own groups due.
+     */
     private static final long WAIT_NANOS = 5_000_000_000L;
     /** The polling interval while waiting for the snapshot thread, which does not signal completion. */
     private static final long SNAPSHOT_POLL_NANOS = 1_000_000_000L;

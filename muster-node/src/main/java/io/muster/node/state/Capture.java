@@ -40,12 +40,12 @@ public final class Capture {
         index = committed;
     }
 
-    /** Returns the index, which the applier resolves if it was {@link #CURRENT}. */
+    /** Returns the log index of the requested snapshot. The applier replaces {@link #CURRENT} with the actual index. */
     public long index() {
         return index;
     }
 
-    /** Reports that the state at the index is not available on this node. */
+    /** Fails this snapshot request, because the state at the requested log index is not available on this node. */
     public void miss() {
         ready.complete(false);
         stored.complete(false);

@@ -46,7 +46,7 @@ final class Captures {
         task.state.handler().backupPending(true);
     }
 
-    /** Fails the captures of a group that is deleted or has left this node. */
+    /** Fails the pending snapshot requests of a group that was deleted or no longer has a replica on this node. */
     void forget(int group) {
         for (Open open : groups.getOrDefault(group, List.of())) {
             open.capture.miss();

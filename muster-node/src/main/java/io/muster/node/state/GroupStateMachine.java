@@ -110,7 +110,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return (int) Math.min(entries.size(), Math.max(0, skippedTo + 1 - first));
     }
 
-    /** Returns the handler. Other threads than the applier may call only its thread-safe methods. */
+    /**
+     * Returns the application's command handler. Threads other than the applier may call only its thread-safe methods.
+     */
     @Override
     public CommandHandler handler() {
         return handler;
@@ -184,7 +186,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         spans = starter;
     }
 
-    /** Returns the end of the next batch for the handler, whose entries must all have the same term. */
+    /**
+     * Returns the exclusive end position of the batch of entries that starts at {@code from}. A batch ends at a change
+     * of term or at its maximum size.
+     */
     private static int endOfBatch(List<Entry> entries, int from) {
         int limit = Math.min(entries.size(), from + BATCH_ENTRIES);
         int to = from + 1;
@@ -311,7 +316,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 GroupException.Reason.NOT_HERE, group, "this node holds no replica: call a node that does", null);
     }
 
-    /** Saves the handler's initial state for {@link #empty}. Call it before the first entry is applied. */
+    /**
+     * Saves the application's initial state, so that {@link #empty} can reset to it. Must be called before the first
+     * entry is applied.
+     */
     public void rememberInitial() {
         loader.rememberInitial();
     }

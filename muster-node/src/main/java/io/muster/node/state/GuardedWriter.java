@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns an error of the application's saving code into an exception. Saving changes no state, so the node goes on. */
 record GuardedWriter(StateWriter writer, NodeEnvironment environment) implements StateWriter {
-    /** Captures a state, or returns null if it cannot be captured. */
+    /**
+     * Calls {@code freeze} to capture the application's state for a snapshot, and returns the writer of that state, or
+     * null if {@code freeze} returns null. An {@link Error} while capturing or writing is converted to an exception.
+     */
     static @Nullable StateWriter capture(Supplier<@Nullable StateWriter> freeze, NodeEnvironment environment) {
         try {
             StateWriter frozen = freeze.get();

@@ -41,7 +41,11 @@ public final class SnapshotScheduler {
     private static final long RATIO_BYTES_MIN = 16L << 20;
     /** The maximum number of captured states that wait for the snapshot thread. Each may take megabytes. */
     private static final int UNDERWAY_MAX = 2;
-    /** A snapshot is due when all groups together have written this multiple of the byte threshold. */
+    /**
+     * The multiple of the snapshot byte threshold that all groups together must write to the shared log before a group
+     * with few writes takes a snapshot too. Without a snapshot, that group would keep old log segments from being
+     * deleted.
+     */
     private static final int OTHERS = 4;
 
     /** A group's activity since its last snapshot. */
@@ -62,7 +66,7 @@ public final class SnapshotScheduler {
             this.progress = progress;
         }
 
-        /** Resets the counters. */
+        /** Restarts the counts of entries, bytes and time that make the next snapshot due. */
         private void begin(long now, long written) {
             entries = 0;
             bytes = 0;

@@ -63,7 +63,10 @@ public final class BackupKeys {
         return secrets.isEmpty();
     }
 
-    /** Derives the AES keys of one backup. Its manifest has a salt, and a changed manifest gives other keys. */
+    /**
+     * Derives one AES key from each configured key and the manifest (the header) of a backup. The manifest contains a
+     * salt, so each backup has its own keys. A backup with an altered manifest cannot be decrypted.
+     */
     List<SecretKeySpec> derive(byte[] manifest) {
         List<SecretKeySpec> keys = new ArrayList<>();
         try {

@@ -22,7 +22,10 @@ public final class DiskSpaceMonitor {
      * stop when it is full.
      */
     private static final String DIRECTORY = "log";
-    /** The warning clears this many percentage points above the watermark, so that it does not flap. */
+    /**
+     * The percentage points by which free space must exceed {@code muster.disk.low-watermark} before the low-disk
+     * warning clears. The margin keeps the warning from flapping.
+     */
     private static final int CLEAR = 1;
 
     private final LogDevice files;

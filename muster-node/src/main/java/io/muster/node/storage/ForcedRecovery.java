@@ -59,7 +59,10 @@ public final class ForcedRecovery {
      * groups.
      */
     private static final int SEGMENT_BYTES = 4 << 20;
-    /** The step by which a recovery raises the term. It exceeds any lead that the lost majority can have had. */
+    /**
+     * The minimum number of terms by which a forced recovery raises the Raft term. The lost members cannot have been
+     * that many terms ahead of this node.
+     */
     private static final long TERMS = 1L << 20;
 
     private final LogDevice device;

@@ -141,7 +141,10 @@ record LogOpener(
         return log;
     }
 
-    /** Formats the message for an opened log. The time does not include the replay. */
+    /**
+     * Formats the message that reports the size of the log and the time taken to open it. That time does not include
+     * applying the entries.
+     */
     private static String opened(long bytes, long millis) {
         double mebibytes = bytes / (double) (1 << 20);
         return String.format(

@@ -33,7 +33,10 @@ public abstract sealed class LogTask extends Mailbox.Item {
             this.then = then;
         }
 
-        /** Returns the same writes on each retry, because the log may have taken some before the disk filled up. */
+        /**
+         * Returns the writes that store the groups' first entries. They are computed once and reused for retries,
+         * because the log may have stored some of them before the disk filled up.
+         */
         List<Write> writes() {
             List<Write> known = writes;
             if (known == null) {

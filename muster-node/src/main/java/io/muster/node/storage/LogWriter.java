@@ -45,7 +45,8 @@ public final class LogWriter implements Duty {
     private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, wakeSignal);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
     private final List<Write> batch = new ArrayList<>();
-    // The highest sequence of each group in the batch. Most batches have one group, so a sorted map is cheap.
+    // The highest write sequence number in the current batch, by group id. Most batches have one group, so a sorted map
+    // is cheap.
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
     private boolean unconfirmed;

@@ -202,8 +202,9 @@ public record NodeStorage(
     }
 
     /**
-     * Checks that each stored group, unless it is retired, has a snapshot that reaches the start of its log. Groups
-     * that start later are checked too, because repair is possible only at startup.
+     * Checks that no stored group has a gap between its newest snapshot and the start of its log. Groups in {@code
+     * retired} are skipped, because they are about to be deleted. Groups that start later are included, because repair
+     * is possible only at startup.
      */
     private void requireIntact(Collection<Integer> groups, List<String> retired) {
         TreeSet<Integer> all = new TreeSet<>(groups);

@@ -102,7 +102,8 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /**
-     * Repairs the data.
+     * Locks and inspects the data directory. If data is lost, moves the files aside, so that the node fetches the data
+     * from its peers after its next start.
      *
      * @param others whether peers have confirmed that they hold the data; otherwise the node metadata must show that
      *     peers exist

@@ -147,8 +147,11 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Refuses to start if shard placement is disabled although this node lacks replicas. On a node that has joined or
-     * lost its data, also restricts its vote in the shards, because an earlier data directory may have held them.
+     * Checks at startup that this node can run with the shard replicas that it has. Throws if it lacks some although
+     * {@code muster.placement.enabled} is false, which requires every node to hold every shard.
+     *
+     * <p>If the node has joined or lost its data, also records that it may vote in a shard only after a configuration
+     * lists its current data directory. An earlier directory of the node may have held that shard.
      *
      * @param found the node's metadata on disk
      * @param next its metadata from this start on

@@ -141,7 +141,8 @@ public final class StagedBackup {
     }
 
     /**
-     * Returns the backup that this start must consider, or null if there is none.
+     * Returns the backup that a starting node may have to restore: a file placed in its data directory, or the one
+     * named by {@code muster.restore.from}. Returns null if there is none.
      *
      * @param groups the ids of the application's static groups
      * @throws BackupException if the backup is missing, damaged, or of another application
@@ -330,7 +331,10 @@ public final class StagedBackup {
         return new BackupException(BackupException.Reason.REFUSED, text, null);
     }
 
-    /** Stores the snapshots that an earlier attempt has not stored. */
+    /**
+     * Writes the snapshots of a backup to the snapshot store. Skips those that an interrupted restore has already
+     * stored.
+     */
     private static final class SnapshotSink implements BackupFormat.Sink, AutoCloseable {
         private final SnapshotStore store;
         private final Payload members;

@@ -24,7 +24,8 @@ public final class BulkCompatibility {
     private final BooleanSupplier applied;
 
     /**
-     * Creates the check of one group.
+     * Creates the check that all members of one group support bulk writes, which put several commands into one log
+     * entry.
      *
      * @param members returns the group's newest configuration
      * @param applied returns whether the group has ever applied a bulk write
@@ -65,7 +66,12 @@ public final class BulkCompatibility {
                 : null;
     }
 
-    /** Returns whether a peer lacks bulk writes. Every release that announces node-to-node requests has them. */
+    /**
+     * Returns whether a peer runs a Muster release that is too old for bulk writes; false if it has never connected.
+     *
+     * <p>The handshake has no flag for bulk writes. The flag for node-to-node requests is tested instead, because every
+     * release that sets it also supports bulk writes.
+     */
     private boolean isOlder(long peer) {
         HandshakeInfo shown = handshake(peer);
         return shown != null && !shown.requests();

@@ -26,14 +26,16 @@ public final class CommandCompatibility {
     private final CommandHandler handler;
     private final BulkCompatibility bulk;
 
-    /** Creates the check of one group. */
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
         this.node = node;
         this.handler = handler;
         this.bulk = bulk;
     }
 
-    /** Returns why this leader cannot append a COMMAND envelope yet, or null if all members can apply it. */
+    /**
+     * Returns the exception that refuses a write because some member's release may be unable to apply it, or null if
+     * the leader may append it. {@code envelope} is the payload of the log entry.
+     */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
         MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
@@ -55,7 +57,10 @@ public final class CommandCompatibility {
         return null;
     }
 
-    /** Returns why a COMMAND envelope cannot be forwarded to a leader, or null if it can. */
+    /**
+     * Returns the exception that refuses a bulk write because the leader's release does not support it, or null if the
+     * write may be forwarded.
+     */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id, Payload envelope) {
         return Envelope.isBulk(envelope.asBuffer()) ? bulk.refusalToForward(leader, id) : null;

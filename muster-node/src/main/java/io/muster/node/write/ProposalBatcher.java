@@ -95,7 +95,10 @@ public final class ProposalBatcher {
         pauseEnd = nanos;
     }
 
-    /** Starts or ends the requested pause. A former leader does not pause, so that its callers are redirected. */
+    /**
+     * Updates whether proposals are held back, as requested by {@link #pauseUntil}. A node that no longer leads holds
+     * back nothing, so that its callers are redirected to the new leader.
+     */
     public void updatePause(long now, boolean leads) {
         pauseRequested &= pauseEnd - now > 0;
         paused = pauseRequested && leads;

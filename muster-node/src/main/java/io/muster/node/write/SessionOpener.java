@@ -37,7 +37,7 @@ public final class SessionOpener {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     /**
-     * Creates the opener of one group.
+     * Creates the component that registers this node's deduplication session with the replicas of one group.
      *
      * @param timeout idle time after which the replicas may forget a session
      * @param committed supplies the highest known commit index, by which replicas distinguish a new session from an
@@ -92,7 +92,10 @@ public final class SessionOpener {
         }
     }
 
-    /** Gives a call that was certainly not applied an id of the present session. */
+    /**
+     * Gives a write a new command id from this node's current session, and returns that session. The write must
+     * certainly not have been applied, because replicas cannot recognize it as a duplicate under the new id.
+     */
     NodeSession rebind(WriteCall call) {
         NodeSessions.Allocation allocation = sessions.allocateAndClaim();
         call.session = allocation.session();

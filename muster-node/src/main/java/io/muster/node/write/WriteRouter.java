@@ -67,7 +67,8 @@ public final class WriteRouter {
     /**
      * Creates the router of one group.
      *
-     * @param seed the first token; it differs for each incarnation, so that a late reply matches no new call
+     * @param seed the first of the numbers that match replies to forwarded writes; it differs for each start of the
+     *     process, so that a late reply matches no new write
      */
     public WriteRouter(
             int group,
@@ -246,7 +247,10 @@ public final class WriteRouter {
         return !node.config().limits().waits() && call.kind == EntryKind.COMMAND && !call.ambiguous;
     }
 
-    /** Handles an applied attempt that the applier could not answer itself. */
+    /**
+     * Completes, fails or retries a write according to the result of its applied entry. Called for the results that the
+     * applier thread does not deliver to the caller itself.
+     */
     public void applied(WriteCall call, Applied result, long now) {
         call.underway = false;
         switch (result.kind()) {

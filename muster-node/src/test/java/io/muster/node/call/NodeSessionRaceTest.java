@@ -34,7 +34,7 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void floorPassesExactlyTheResolvedNumbersUnderConcurrency() {
+    void concurrentCallsGetUniqueSequenceNumbersAndExactlyTheAnsweredOnesAreAcknowledged() {
         // Few rounds, because a session's window takes up to 256 KiB.
         Race.over(Scene::new).with(Scene::calls).with(Scene::calls).holds(1_500, scene -> {
             for (int i = 0; i < NodeSession.KEPT; i++) {
@@ -60,7 +60,7 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void harnessDetectsAdvancingTheFloorWithoutCompareAndSet() {
+    void harnessDetectsAcknowledgingSequenceNumbersWithoutCompareAndSet() {
         Race.over(Careless::new)
                 .with(Careless::advance)
                 .with(Careless::advance)

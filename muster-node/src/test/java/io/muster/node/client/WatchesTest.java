@@ -145,7 +145,7 @@ class WatchesTest {
     }
 
     @Test
-    void memberCountUsesThePredicate() {
+    void memberCountConditionCountsOnlyMembersThatMatchItsPredicate() {
         view.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.LEARNER));
         Conditions.Count voters = watches.members(Member::voter);
         assertEquals(view.members, watches.members(any -> true).atLeast(2).getNow(List.of()), "at once");

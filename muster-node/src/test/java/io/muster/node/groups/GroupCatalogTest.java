@@ -91,7 +91,7 @@ class GroupCatalogTest {
 
     /** A command may still be in flight after its caller has timed out. */
     @Test
-    void delayedCommandsChangeNothing() {
+    void delayedCommandsNeitherRecreateADeletedGroupNorDeleteANewOneOfTheSameName() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         int id = order(creation).id();
         order(new Delete(NAME, id));
@@ -107,7 +107,7 @@ class GroupCatalogTest {
 
     /** Guards against: a delayed create command makes the group appear after its deletion. */
     @Test
-    void deletingAnUnknownGroupInvalidatesAPendingCreate() {
+    void createCommandIsRefusedIfALaterDeleteOfTheSameNameIsAppliedFirst() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         assertEquals(0, order(new Delete(NAME, 0)).id());
         assertEquals(Verdict.CHANGED, order(creation).verdict());
@@ -118,7 +118,7 @@ class GroupCatalogTest {
 
     /** Node 4 has replaced node 3 in the catalog, but the group's own configuration may not show that yet. */
     @Test
-    void deletionWaitsForTheGroupsVotersRatherThanTheCatalogs() {
+    void deletedGroupStaysListedUntilAMajorityOfItsOwnVotersHasStoppedIt() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 2, 4);
         order(new Delete(NAME, id));

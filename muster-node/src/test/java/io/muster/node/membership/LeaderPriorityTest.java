@@ -76,7 +76,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void theHighestPriorityTakesOverAfterAWhile() {
+    void voterWithTheHighestPriorityIsChosenAsSuccessorAfterAWaitingPeriod() {
         eager.putAll(Map.of(N2, 2 + 7, N3, 2 + 8));
         assertEquals(Map.entry(N3, 4L), first(of("normal", "5"), leading(1, 9_000, 9_000), 20));
     }
@@ -88,7 +88,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void reluctantLeaderYieldsToAnyNormalNode() {
+    void leaderConfiguredAsReluctantChoosesASuccessorWithNormalPreference() {
         eager.putAll(Map.of(N2, 1, N3, 2));
         assertEquals(Map.entry(N3, 4L), first(of("reluctant", "0"), leading(1, 9_000, 9_000), 20));
     }

@@ -87,7 +87,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void withTwoVotersTheClockThatJumpedIsOverruled() {
+    void whenOneOfTwoVotersClocksJumpsEntryTimestampsStayCloseToTheOtherClock() {
         ClockGuard guard = guard(2L);
         guard.note(2, now());
         run(guard, 1_000);
@@ -99,7 +99,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void learnersAndOlderReleasesDoNotCountAndAreNotQueried() {
+    void clocksOfLearnersAndOlderReleasesAreNeitherQueriedNorUsedToCapTimestamps() {
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
         guard.note(2, 0);

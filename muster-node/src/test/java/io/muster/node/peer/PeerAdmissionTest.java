@@ -84,7 +84,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void peerMessagesCountOnlyAfterItsRecordIsDurable() {
+    void messagesOfANewPeerAreProcessedOnlyAfterItsDataDirectoryIdIsOnDisk() {
         assertNull(answer(5, 1, 100));
         assertFalse(admission.peerRegistry().mayCount(N2));
         assertTrue(admission.peerRegistry().mayCount(NodeKey.of("n3")));
@@ -175,7 +175,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void firstHandshakeIsCheckedAgainstTheLog() {
+    void firstHandshakeOfAPeerIsRejectedIfTheLogRecordsAnotherDataDirectory() {
         status = status(naming(6), 3, 3);
         assertEquals(DisconnectReason.OTHER_DATA, answer(7, 1, 100));
         assertNull(answer(6, 4, 100));
@@ -355,7 +355,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void initialVoterWithoutARecordedDirectoryAcceptsRejectionFromAnyMember() {
+    void initialVoterWhoseDirectoryNoGroupRecordsIsQuarantinedWhenAnyMemberRejectsIt() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
@@ -396,7 +396,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a lagging peer quarantines a voter that does not know its commit index yet. */
     @Test
-    void directoryIdOfAVoterCountsAsCommitted() {
+    void newDataDirectoryIsAcceptedIfAnUncommittedConfigurationListsItAsAVoter() {
         Membership votes = THREE.with(List.of(
                 new Change(N1, Standing.VOTER, MemberInfo.of("n1").withData(1).encode()),
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));

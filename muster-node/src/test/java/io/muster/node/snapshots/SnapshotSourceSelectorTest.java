@@ -95,7 +95,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void requestForTheNewestSnapshotMatchesNothingInAnOlderRelease() {
+    void requestForAnyRecentSnapshotUsesTermZeroSoAnExactLookupFindsNothing() {
         Snapshots.take(other.store, 1, 100, BYTES);
         Call.SnapshotAsk ask = Call.SnapshotAsk.newest(1, 5, 100);
         assertEquals(new EntryId(100, 0), ask.last());

@@ -329,7 +329,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void invalidChunkRequestsGetHarmlessReplies() {
+    void chunkRequestBeyondTheEndOrForAnUnknownSnapshotGetsAnEmptyReply() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         List<Call> answers = new ArrayList<>();
         loses = sent -> sent.from() == leader.key && answers.add(sent.call());

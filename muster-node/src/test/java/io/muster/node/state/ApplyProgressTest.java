@@ -137,7 +137,7 @@ class ApplyProgressTest {
     }
 
     @Test
-    void aStateMachineThatHangsIsNoticed() {
+    void stateMachineThatHangsWhileLoadingASnapshotIsReportedAsStalled() {
         SnapshotMark mark = written();
         turn(new ApplyTask.Restore(1, new GroupStateMachine("g", new Slow(STUCK)), mark));
         assertTrue(stalledMax >= STUCK, () -> "read: " + stalledMax);

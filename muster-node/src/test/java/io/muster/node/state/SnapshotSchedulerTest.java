@@ -136,7 +136,7 @@ class SnapshotSchedulerTest {
     }
 
     @Test
-    void snapshotOfALargeShardWaitsUntilTheLogReachesHalfItsSize() {
+    void largeShardTakesNoSnapshotUntilNewEntriesTotalHalfThePreviousSnapshotsSize() {
         GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
         write(shard, 1_000);
         SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;

@@ -85,7 +85,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void logRatioTriggersNoSnapshotOnAWitness() {
+    void witnessTakesNoSnapshotMerelyBecauseItsLogIsLargerThanItsState() {
         assertEquals(List.of(), pass(3, EntryKind.COMMAND, Payload.wrap(new byte[8 << 20])));
     }
 }

@@ -113,7 +113,7 @@ class FaultyLogTest extends WithCluster {
 
     @Test
     @Tag("L5")
-    void failedFsyncFailsEveryCallWithItsCommandId() {
+    void afterAFailedFsyncEveryPendingWriteFailsWithAnExceptionThatCarriesItsCommandId() {
         start(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");

@@ -90,7 +90,7 @@ class LogWriterTest {
 
     /** A full disk triggers a leadership transfer, so it must be reported once and not at each retry. */
     @Test
-    void openingAndDeletingGroupsWaitsForDiskSpace() {
+    void addingOrRemovingAGroupOnAFullDiskCompletesOnlyAfterSpaceIsFreed() {
         FullLog log = new FullLog();
         List<String> told = new ArrayList<>();
         LogWriter writer = new LogWriter(

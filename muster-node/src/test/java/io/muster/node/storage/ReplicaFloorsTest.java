@@ -52,7 +52,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void aNodeThatLacksAShardDoesNotStartWithoutPlacement() {
+    void nodeThatDroppedAShardReplicaRefusesToStartIfConfiguredToHoldAllShards() {
         fillAndDrop(new EntryId(9, 4));
         ReplicaFloors floors = ReplicaFloors.read(device);
         floors.check(log, Set.of(SHARD), INITIAL_VOTER, INITIAL_VOTER);

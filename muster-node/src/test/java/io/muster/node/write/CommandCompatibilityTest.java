@@ -64,7 +64,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void removedMembersAndMembersWithoutACommandListAreIgnored() {
+    void removedMemberOrOneThatAnnouncesNoCommandsDoesNotBlockANewCommand() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));

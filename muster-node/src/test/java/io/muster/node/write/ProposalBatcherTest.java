@@ -117,7 +117,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void refusalsComeInTheOrderOfTheProposals() {
+    void refusalBetweenTwoAcceptedProposalsIsMatchedToTheRightCaller() {
         Waiter first = propose(1);
         Waiter second = propose(2);
         Waiter third = propose(3);
