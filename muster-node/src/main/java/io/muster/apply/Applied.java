@@ -59,7 +59,10 @@ public final class Applied {
         this.firstIndex = firstIndex;
     }
 
-    /** Returns the placeholder for a committed entry that a snapshot covers, whose result is unknown here. */
+    /**
+     * Returns a placeholder result of kind {@link Kind#NOTHING} for a committed entry that this replica skipped by
+     * installing a snapshot. The real result of that entry is unknown on this replica.
+     */
     public static Applied unseen(Entry entry) {
         return of(entry.index(), entry.term(), Kind.NOTHING);
     }

@@ -69,7 +69,7 @@ public final class Envelope {
      * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
-        /** Checks that both numbers are positive. */
+        /** Checks that {@code windowMillis} and {@code max} are positive. */
         public Key {
             if (windowMillis < 1 || max < 1) {
                 throw new IllegalArgumentException("idempotency key with window " + windowMillis + " ms and at most "

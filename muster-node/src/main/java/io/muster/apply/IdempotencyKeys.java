@@ -21,7 +21,7 @@ final class IdempotencyKeys {
     /** The estimated bytes of one key, besides its text, its hash and its result. */
     private static final int OVERHEAD = 160;
 
-    /** A stored key. */
+    /** An idempotency key with its expiry time, and the hash and result of the command that first used the key. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record KeyEntry(String key, byte[] hash, long expiresAt, Stored stored) {
         long bytes() {

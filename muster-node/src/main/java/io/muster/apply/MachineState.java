@@ -44,9 +44,11 @@ sealed interface MachineState {
     }
 
     /**
-     * Chooses the strategy for a newly constructed state machine.
+     * Chooses how a newly constructed state machine is saved in snapshots: by its own {@code save} and {@code load}
+     * methods if it has them, and otherwise from its fields.
      *
-     * @throws IllegalArgumentException if its own saving or loading fails
+     * @throws IllegalArgumentException if the state machine overrides only one of the two methods, or if they fail for
+     *     its initial state
      */
     static MachineState of(StateMachine<?, ?> machine, String name, Codecs codecs) {
         boolean writes = overrides(machine, "save", SnapshotOut.class) || overrides(machine, "freeze");
@@ -138,7 +140,10 @@ sealed interface MachineState {
 
     /** The strategy that calls the state machine's own {@code save} and {@code load} methods. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
-        /** Saves and loads the empty state once, so that most mistakes show before there is data to lose. */
+        /**
+         * Creates the strategy after a trial in which the state machine saves and loads its empty state. The trial
+         * reveals most mistakes in those methods before there is data to lose.
+         */
         static ByParts verified(StateMachine<?, ?> machine, Parts parts) {
             ByParts strategy = new ByParts(machine, parts);
             ByteArrayOutputStream empty = new ByteArrayOutputStream();

@@ -194,8 +194,11 @@ public final class ReplicatedState {
     }
 
     /**
-     * Applies a NOOP or CONFIG entry. The entry of a forced recovery, which is alone in its term, also postpones the
-     * expiry of idempotency keys by the downtime, because interrupted work is retried with the same keys.
+     * Applies a NOOP or CONFIG entry, neither of which runs a command.
+     *
+     * <p>A forced recovery, which restarts a cluster that has lost its majority, writes one such entry in a term of its
+     * own. That entry postpones the expiry of all idempotency keys by the downtime, because clients will retry their
+     * interrupted work with the same keys.
      */
     private Applied applyInternal(Entry entry) {
         long recovery = ApplyContext.recoveryOf(entry.term());

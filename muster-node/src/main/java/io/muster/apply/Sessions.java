@@ -32,8 +32,9 @@ final class Sessions {
         private long timeout;
         private long expiresAt;
         /**
-         * The session's sort key in the expiry queue. It lags behind {@code expiresAt} until the session reaches the
-         * head.
+         * The value that {@code expiresAt} had when this session was put into the expiry queue, which sorts by it.
+         * Activity changes only {@code expiresAt}; this field catches up when the session reaches the head of the
+         * queue.
          */
         private long queuedAt;
 
@@ -85,8 +86,9 @@ final class Sessions {
             Comparator.<Session>comparingLong(s -> s.queuedAt).thenComparingLong(s -> s.id));
     private long bytes;
     /**
-     * The lowest creation index ({@code chosenAt}) that a new session may have. It exceeds that of every evicted
-     * session.
+     * The lowest {@code chosenAt} with which a session may be opened. {@code chosenAt} is the commit index that the
+     * client knew when it chose the session id. This bound exceeds that of every evicted session, so a delayed
+     * duplicate request cannot reopen one.
      */
     private long chosenAtMin;
     /** The session of the previous command, cached because consecutive commands usually share a session. */
@@ -156,7 +158,10 @@ final class Sessions {
         raiseFloor(session, below);
     }
 
-    /** Stores a result, evicting first the session's oldest results and then the oldest sessions. */
+    /**
+     * Stores the result of a command for retries. If the session then exceeds its limits, its oldest results are
+     * evicted. If all sessions together exceed the byte limit, other sessions are evicted.
+     */
     void keep(Session session, long sequence, Stored stored) {
         raiseFloor(session, sequence - limits.sequences() + 1);
         session.results.put(sequence, stored);

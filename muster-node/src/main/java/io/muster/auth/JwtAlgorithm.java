@@ -56,7 +56,9 @@ enum JwtAlgorithm {
         return parameters.getParameterSpec(ECParameterSpec.class);
     }
 
-    /** Returns whether the key is of this algorithm's kind and is long enough. */
+    /**
+     * Returns whether a key can be used with this algorithm: it has the right type, and the required length or curve.
+     */
     boolean fits(Key key) {
         return switch (this) {
             case HS256, HS384, HS512 -> key instanceof SecretKey && key.getEncoded().length * Byte.SIZE >= hashBits;

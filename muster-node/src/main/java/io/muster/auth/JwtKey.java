@@ -33,7 +33,10 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)(-----END)?");
     private static final Map<String, String> CURVES =
             Map.of("P-256", "secp256r1", "P-384", "secp384r1", "P-521", "secp521r1", "secp256k1", "secp256k1");
-    /** The bytes that precede the point in the X.509 encoding of a key. */
+    /**
+     * The fixed start of the X.509 encoding of an EdDSA public key, by curve name. A JWK holds only the bytes that
+     * follow this prefix.
+     */
     private static final Map<String, String> EDWARDS_PREFIXES =
             Map.of("Ed25519", "302a300506032b6570032100", "Ed448", "3043300506032b6571033a00");
 

@@ -27,7 +27,7 @@ public record JwtRules(
 
     private static final double SECONDS_MAX = 253_402_300_800.0; // the year 10000
 
-    /** Copies the lists. */
+    /** Creates rules with unmodifiable copies of the accepted issuers and audiences. */
     public JwtRules {
         issuers = List.copyOf(issuers);
         audiences = List.copyOf(audiences);
@@ -38,7 +38,7 @@ public record JwtRules(
         return new JwtRules(issuers, audiences, null, null, false);
     }
 
-    /** Checks the claims and returns the end of their validity. */
+    /** Checks a token's claims against these rules, and returns the time at which the token ceases to be valid. */
     Instant check(Map<String, List<String>> claims, Instant now) throws JwtException {
         require(claims, "iss", issuers);
         require(claims, "aud", audiences);

@@ -82,7 +82,7 @@ public final class JwtVerifier {
         return new Verified(claims, rules.check(claims, now));
     }
 
-    /** Reads the key file now; {@link #verify} does so at most five times a second. */
+    /** Rereads the key file immediately. Without this call, {@link #verify} rereads it at most five times a second. */
     public void reload() {
         file.reload();
     }

@@ -105,7 +105,10 @@ public final class PeerAuthentication {
         return own;
     }
 
-    /** Starts verifying the tickets that a peer has presented on a new connection. */
+    /**
+     * Starts verifying the credentials (tickets) that a peer has presented on a new connection. The caller polls the
+     * returned holder for the verdict.
+     */
     public TicketHolder check(Tickets tickets, long now) {
         return new TicketHolder(checks, tickets, now);
     }
@@ -143,7 +146,7 @@ public final class PeerAuthentication {
         ownRefusal = text;
     }
 
-    /** Sets the number of established connections without valid tickets. */
+    /** Records the number of established connections whose peer has not presented valid credentials (tickets). */
     public void unverified(long connections) {
         unverified = connections;
     }

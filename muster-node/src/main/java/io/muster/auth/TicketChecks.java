@@ -36,14 +36,18 @@ final class TicketChecks {
         return check;
     }
 
-    /** Returns whether a check has not been polled recently, in which case its verdict may miss a revocation. */
+    /**
+     * Returns whether the periodic check of a node's credentials is overdue. Its verdict may then still accept
+     * credentials that have since been revoked.
+     */
     private static boolean isStale(TicketCheck check, long now) {
         return now - check.polledAt() > TicketCheck.INTERVAL_NANOS;
     }
 
     /**
-     * Makes {@link #accepted} report this check's verdict for its node. An existing check is replaced only by a
-     * renewal, or if it is invalid or stale.
+     * Registers the check whose verdict {@link #accepted} reports for a node. If the node already has a registered
+     * check, that one stays unless {@code renewal} is true, its credentials are invalid, or it has not been polled
+     * recently.
      */
     void publish(TicketCheck check, boolean renewal) {
         byNode.merge(

@@ -34,7 +34,10 @@ public final class TicketHolder {
         latest = checks.of(tickets, now);
     }
 
-    /** Repeats the checks that are due, and returns the verdict in force; null before the first one. */
+    /**
+     * Verifies the peer's credentials (tickets) again if that is due, and returns the current verdict. Returns null
+     * until the first verification has finished.
+     */
     public @Nullable Verdict poll(long now) {
         adopt();
         current.poll(now);

@@ -108,7 +108,10 @@ public final class ArgumentsCodec {
         return JsonText.write(tree(encoded, new JsonView(masks), masks));
     }
 
-    /** Returns the descriptions of the sensitive parameters and members; see {@link TypeCodec#sensitiveFields}. */
+    /**
+     * Returns opaque identifiers of the parameters and nested members that are marked as sensitive. {@link #toJson}
+     * takes them to mask those values, even in another version of the application.
+     */
     public Set<String> sensitiveFields() {
         return sensitiveFields;
     }

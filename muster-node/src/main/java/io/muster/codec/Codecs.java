@@ -103,7 +103,10 @@ public final class Codecs {
         return new ShapeBuilder(known, foreign, json);
     }
 
-    /** Adds the builder's problems to the list. If it found none, caches the shapes that it built for reuse. */
+    /**
+     * Appends the problems that a builder has found to {@code problems}. If it found none, caches the shapes (per-type
+     * encoders) that it built, so that later codecs can reuse them.
+     */
     void keep(ShapeBuilder builder, List<CodecProblem> problems) {
         if (builder.problems().isEmpty()) {
             known.putAll(builder.fresh());
@@ -162,7 +165,10 @@ public final class Codecs {
         return FailureCodec.build(original(), declared, where);
     }
 
-    /** Returns codecs that accept only the types that every release of Muster accepts. */
+    /**
+     * Returns a codec factory that rejects the types for which later releases of Muster added support. It is used where
+     * nodes with different releases must produce the same bytes.
+     */
     public Codecs original() {
         Codecs made = original;
         if (made == null) {

@@ -117,8 +117,11 @@ final class CollectionForms {
     }
 
     /**
-     * Applies the packer's {@link SortOrders.Policy} to a collection outside a snapshot. Returns the name of its class
-     * and sort order if that must be written, and otherwise null.
+     * Checks whether a sorted collection or map in an argument, result or copy would lose its order when decoded.
+     * Returns null if it would not, or if the packer is set to ignore the loss.
+     *
+     * <p>If the packer is set to keep sort orders and the comparator is a standard one, returns the tag to write before
+     * the elements, such as {@code TreeSet-reversed}. In all other cases, throws {@link NotEncodableException}.
      */
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {

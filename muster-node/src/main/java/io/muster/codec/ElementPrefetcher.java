@@ -34,8 +34,9 @@ final class ElementPrefetcher {
     }
 
     /**
-     * Loads the batch into the CPU cache, and returns its size. Reserving space for the strings keeps the JIT compiler
-     * from removing the loads.
+     * Reads each object of the current batch to bring it into the CPU cache, starts a new batch, and returns the number
+     * of objects read. The lengths of the strings are used to reserve space in {@code out}, because the JIT compiler
+     * would remove reads whose results are unused.
      */
     int fetch(Packer out) {
         int chars = 0;
@@ -50,7 +51,7 @@ final class ElementPrefetcher {
         return count;
     }
 
-    /** Records the offset of the next element or entry. */
+    /** Records where the next element or map entry begins in the output, so that {@link #sort} can reorder it. */
     void begin(Packer out) {
         if (begun < begins.length) {
             begins[begun++] = out.size();

@@ -29,10 +29,13 @@ final class FailureType {
 
     private final Class<?> type;
     private final Members fields;
-    /** The usable constructors, best first; empty if there is none. */
+    /** The constructors that can recreate a decoded exception, in order of preference; empty if there is none. */
     private final List<Rebuilder> rebuilders;
 
-    /** A constructor, and for each parameter the index of a field, or {@link #MESSAGE} or {@link #CAUSE}. */
+    /**
+     * An exception constructor and the sources of its arguments. Each source is the index of a stored field, {@link
+     * #MESSAGE} or {@link #CAUSE}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Rebuilder(Access.Factory factory, int[] sources, int fieldCount) {}
 

@@ -57,7 +57,7 @@ public final class Frozen implements StateWriter {
         return bytes > BYTES_MAX;
     }
 
-    /** Returns the number of bytes that were encoded immediately. */
+    /** Returns the number of bytes that were encoded while capturing the state, which excludes deferred collections. */
     long bytes() {
         return bytes;
     }

@@ -10,7 +10,10 @@ record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
     /** The size of a chunk. A serialized graph is split because one value is limited to {@link Packer#BYTES_MAX}. */
     private static final int CHUNK = 1 << 20;
 
-    /** Returns the shape of a field. If it reports a problem to the builder, the shape must not be used. */
+    /**
+     * Returns the encoder of an {@code @ObjectGraph} field. If no serializer is installed or it rejects the field,
+     * reports the problem to the builder and returns a placeholder that must not be used.
+     */
     static Shape<Object> of(Field field, Place place, ShapeBuilder builder) {
         GraphSerializer serializer =
                 ServiceLoader.load(GraphSerializer.class).findFirst().orElse(null);

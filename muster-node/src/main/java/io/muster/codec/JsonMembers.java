@@ -38,12 +38,14 @@ final class JsonMembers {
         sets.removeAll(others);
     }
 
-    /** Returns the descriptions of the sensitive members; see {@link Masks}. */
+    /**
+     * Returns the identifiers of the members whose values must be masked for display, in the format of {@link Masks}.
+     */
     Set<String> sensitive() {
         return sensitive;
     }
 
-    /** Returns whether the value itself is a set without an order. */
+    /** Returns whether the type that is stored as JSON is itself an unordered set, as opposed to containing one. */
     boolean isSet() {
         return isSet;
     }

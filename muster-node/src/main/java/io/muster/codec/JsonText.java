@@ -29,7 +29,10 @@ public final class JsonText {
         this.maps = maps;
     }
 
-    /** Parses one document into maps from the supplier, or throws {@link IllegalArgumentException}. */
+    /**
+     * Parses a JSON document into a tree, calling {@code maps} to create the map for each JSON object. Throws {@link
+     * IllegalArgumentException} if the text is invalid.
+     */
     public static @Nullable Object parse(String text, Supplier<Map<String, @Nullable Object>> maps) {
         JsonText parser = new JsonText(text, maps);
         Object value = parser.value(0);

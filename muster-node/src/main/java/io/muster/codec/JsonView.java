@@ -54,7 +54,10 @@ final class JsonView {
                 .toList();
     }
 
-    /** Returns the tree of a value, or the mask if the value is {@code hidden}. */
+    /**
+     * Converts a value to a JSON tree of maps, lists and scalars. Returns {@code "***"} instead if {@code hidden} is
+     * true.
+     */
     @Nullable
     Object tree(Shape<?> shape, @Nullable Object value, boolean hidden) {
         Object tree = value == null ? null : present(shape, value, hidden);
@@ -94,7 +97,10 @@ final class JsonView {
         };
     }
 
-    /** Returns a copy of an untyped JSON tree that hides the members matched by {@code own} or by this view's masks. */
+    /**
+     * Copies a JSON tree, replacing the values of sensitive members with {@code "***"}. A member is sensitive if {@code
+     * own} or this view's masks match its name. If {@code hidden} is true, the whole tree is replaced.
+     */
     private @Nullable Object masked(@Nullable Object tree, Masks own, boolean hidden) {
         Object shown = tree;
         if (tree instanceof Map<?, ?> map) {

@@ -140,7 +140,10 @@ public final class LiveState {
         removed.check(in, unknown, added);
     }
 
-    /** Returns the index of the field for each id, or {@link #NONE} if there is no such field. */
+    /**
+     * Matches the field ids stored in a snapshot to the current fields of the class. Returns a field index for each id,
+     * or {@link #NONE} where no field matches.
+     */
     private int[] places(List<String> ids) {
         Map<String, Integer> unmatchedIds = new HashMap<>();
         Set<Integer> matched = new HashSet<>();

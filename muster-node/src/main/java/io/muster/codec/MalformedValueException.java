@@ -27,7 +27,10 @@ public final class MalformedValueException extends RuntimeException {
         this.position = position;
     }
 
-    /** Wraps a failure to decode {@code place}. A failure of the stream is rethrown instead. */
+    /**
+     * Converts an exception thrown while decoding into one whose message begins with {@code place}, the path of the
+     * value. An I/O error of the underlying stream is rethrown unchanged, because the value is not at fault.
+     */
     static MalformedValueException of(String place, Unpacker in, RuntimeException e) {
         if (e instanceof StreamFailedException failed) {
             throw failed;

@@ -23,7 +23,7 @@ final class Members {
     /** The indexes of the {@link Added} members, which are not encoded while they have their default value. */
     private final BitSet added;
 
-    /** A member's names, accessors and shape. */
+    /** A field or record component, with its names, its accessors and the encoder of its type. */
     record Member(
             Names names,
             Packed packed,

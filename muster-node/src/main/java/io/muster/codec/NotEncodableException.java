@@ -38,7 +38,10 @@ public final class NotEncodableException extends RuntimeException {
         this.advice = advice;
     }
 
-    /** Wraps a failure to encode or digest {@code place}. A failure of the stream is rethrown instead. */
+    /**
+     * Converts an exception thrown while encoding or hashing into one that names {@code place}, the path of the value.
+     * An I/O error of the underlying stream is rethrown unchanged, because the value is not at fault.
+     */
     static NotEncodableException of(String place, RuntimeException e) {
         if (e instanceof StreamFailedException failed) {
             throw failed;

@@ -8,7 +8,10 @@ final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
     private Members members;
     private Access.Factory factory;
-    /** A newly constructed instance, which is never modified. Created on first use, possibly twice. */
+    /**
+     * An unmodified new instance of the class, which shows the encoder the collections that the constructor will create
+     * during decoding. It is created on first use; racing threads may each create one.
+     */
     private volatile @Nullable Object sample;
 
     /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 record OptionalShape<T>(Shape<Object> inner, Function<T, @Nullable Object> unwrap, Function<Object, T> wrap, T empty)
         implements Shape<T> {
 
-    /** Returns the shape of an optional type, or null for another type. Primitive optionals ignore {@code inner}. */
+    /**
+     * Returns the encoder of {@code Optional}, {@code OptionalInt}, {@code OptionalLong} or {@code OptionalDouble}, or
+     * null for any other type. {@code inner} encodes the content of an {@code Optional}, and is otherwise unused.
+     */
     @SuppressWarnings("unchecked")
     static @Nullable Shape<?> of(Class<?> type, Function<Class<?>, Shape<Object>> primitive, Shape<Object> inner) {
         if (type == Optional.class) {

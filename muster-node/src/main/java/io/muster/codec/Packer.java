@@ -74,7 +74,10 @@ public final class Packer {
         this(null, sink);
     }
 
-    /** Creates a packer that defers large immutable collections to {@code frozen}. */
+    /**
+     * Creates a packer that writes to a stream. If {@code frozen} is not null, large collections of immutable elements
+     * are handed to it, to be encoded later.
+     */
     Packer(@Nullable Frozen frozen, OutputStream sink) {
         buffer = new byte[STREAM_BUFFER];
         this.sink = sink;
@@ -146,7 +149,10 @@ public final class Packer {
         }
     }
 
-    /** Returns whether {@link #later} may defer a collection with this many immutable elements. */
+    /**
+     * Returns whether the encoding of a collection with this many immutable elements may be deferred with {@link
+     * #later}. This is the case for a large collection while a state is being captured for a snapshot.
+     */
     boolean canWait(int elements) {
         return frozen != null && elements >= Frozen.ELEMENTS_MIN;
     }

@@ -39,7 +39,7 @@ final class RecordShape implements Shape<Object> {
         factory = canonical;
     }
 
-    /** Notes that the class has a field that is not final. */
+    /** Records that the encoded class has a non-final field, so that its instances are not treated as immutable. */
     void beMutable() {
         mutable = true;
     }

@@ -109,7 +109,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
         return parent == null ? null : of(parent, scope());
     }
 
-    /** Resolves a permitted subclass. Its type variables are bound through the arguments of its supertype. */
+    /** Resolves a permitted subclass of this sealed type, deriving its type arguments from those of this type. */
     Resolved permitted(Class<?> subclass) throws OpenTypeException {
         TypeVariable<?>[] variables = subclass.getTypeParameters();
         if (variables.length == 0) {

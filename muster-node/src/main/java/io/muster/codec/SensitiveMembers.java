@@ -16,7 +16,10 @@ final class SensitiveMembers {
 
     private SensitiveMembers() {}
 
-    /** Returns the descriptions of all sensitive members that a shape reaches; see {@link Masks}. */
+    /**
+     * Finds the sensitive members at any depth of the type that a shape encodes. Returns their identifiers in the
+     * format of {@link Masks}.
+     */
     static Set<String> of(Shape<?> shape) {
         SensitiveMembers search = new SensitiveMembers();
         search.visit(shape);

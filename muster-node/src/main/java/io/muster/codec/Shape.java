@@ -83,7 +83,8 @@ interface Shape<T> {
     }
 
     /**
-     * Writes a nullable field. {@code initial} is its value after construction, which decoding will refill.
+     * Writes the value of a field, which may be null. {@code initial} is the value that the constructor gives the
+     * field. It matters for collections, because decoding fills that instance and so keeps its class and comparator.
      */
     default void put(Packer out, @Nullable T value, @Nullable Object initial) {
         put(out, value);

@@ -37,8 +37,9 @@ final class ShapeBuilder {
     private final Map<Resolved, Shape<?>> known;
     private final Map<Class<?>, Shape<Object>> foreign;
     /**
-     * The shapes that this builder has created for classes, which may be recursive. Other shapes are not cached, so
-     * that their problems are reported at each use.
+     * The shapes (per-type encoders) that this builder has created for classes. They are cached so that a recursive
+     * class can refer to its own shape. Shapes of other types are rebuilt at each use, so that a problem is reported
+     * for every place where it occurs.
      */
     private final Map<Resolved, Shape<?>> fresh = new HashMap<>();
 

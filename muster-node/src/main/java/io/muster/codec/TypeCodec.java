@@ -222,7 +222,10 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Returns opaque and stable descriptions, each under 400 bytes, of the sensitive members in this type. */
+    /**
+     * Returns an opaque identifier for each member of this type that is marked as sensitive. {@link #toJson} takes them
+     * to mask those members. Each is under 400 bytes and stable across versions, so it can be stored.
+     */
     public Set<String> sensitiveFields() {
         Set<String> known = sensitiveFields;
         if (known == null) {

@@ -296,7 +296,11 @@ public final class Unpacker {
         return count;
     }
 
-    /** Reads a count from the format {@code fix + count}, {@code wide} (16 bits) or {@code wide + 1} (32 bits). */
+    /**
+     * Reads the header of a MessagePack array or map, and returns its element count. {@code fix} is the type byte of
+     * the short form, whose low four bits hold the count. {@code wide} is the type byte before a 16-bit count, and
+     * {@code wide + 1} the one before a 32-bit count.
+     */
     private int head(String kind, int fix, int wide) {
         int format = next();
         if (format == wide) {

@@ -51,7 +51,9 @@ record Batch(
     private static final int MAGIC = 0x4D534248;
     private static final int CRC_FROM = 8;
 
-    /** Returns whether this version understands all flags of the batch, including the reserved bytes. */
+    /**
+     * Returns whether the batch has only flags that this version understands, and its reserved header bytes are zero.
+     */
     boolean known() {
         return (flags & ~(LINK | CHECKPOINT | MARK | CARRIED)) == 0;
     }

@@ -33,7 +33,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         private @Nullable Checkpoint first;
         private @Nullable Checkpoint newest;
 
-        /** Returns the first complete checkpoint, with which every segment begins. */
+        /** Returns the checkpoint at the start of the segment, or null until all of its parts have been added. */
         @Nullable
         Checkpoint first() {
             return first;

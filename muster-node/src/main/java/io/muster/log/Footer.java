@@ -61,7 +61,10 @@ final class Footer {
         this.stretches = bytes.getInt(44);
     }
 
-    /** Writes the header into a buffer that has the footer's content and final length. */
+    /**
+     * Completes a footer by writing its header and checksum. The buffer must already hold the rest of the footer, and
+     * its limit must be the footer's length.
+     */
     static void seal(ByteBuffer footer, int stretches, SegmentHeader segment, Link next) {
         footer.putInt(0, MAGIC).putLong(8, segment.salt()).putLong(16, segment.segmentSeq());
         footer.putLong(24, next.prevLastBatchSeq()).putInt(32, next.prevLastHeaderCrc());
@@ -81,7 +84,7 @@ final class Footer {
      * Reads the footer of a segment.
      *
      * @param next the link of the next segment, which records where this one ends
-     * @param window a window on the file; moving it invalidates the footer
+     * @param window the read buffer of the segment file; the returned footer is valid only until the buffer's next read
      * @return null if there is no valid footer
      */
     static @Nullable Footer read(Segment segment, Link next, Window window) {

@@ -68,7 +68,8 @@ final class GroupIndex {
     }
 
     /**
-     * Ensures that the next entry's position is indexed, because that entry does not directly follow the previous one.
+     * Forces the file position of the next entry to be stored in this sparse index. Call it when a reader could not
+     * find that entry by scanning forward from the previous one.
      */
     void interrupt() {
         mustIndexNext = true;

@@ -97,8 +97,8 @@ public final class IdentityFile {
     }
 
     /**
-     * Returns the offsets of the damaged copies among the two that the file holds. A crash during an update can damage
-     * one.
+     * Returns the file offsets of the damaged copies of the node's identity. The file holds two copies, and a crash
+     * during an update can damage one of them.
      */
     static List<Long> damagedSlots(LogDevice device) {
         ByteBuffer bytes = slots(device);

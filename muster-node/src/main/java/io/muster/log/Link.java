@@ -31,7 +31,10 @@ record Link(
         return new Link(segmentSeq, 0, 0, 0, 0, segmentSeq, FIRST, 0);
     }
 
-    /** Returns this link for a copy of its segment, at the same position in the chain. */
+    /**
+     * Returns the link record for the copy that recovery makes of this link's segment. The copy has the same
+     * predecessor and the segment number {@code seq}; {@code carried} is the number of copied records.
+     */
     Link copiedTo(long seq, int carried) {
         return new Link(
                 seq,

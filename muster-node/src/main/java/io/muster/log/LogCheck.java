@@ -195,7 +195,7 @@ public final class LogCheck {
         return identity == null ? 0 : identity.cleanBatchSeq();
     }
 
-    /** Visits the part of the log that recovery did not reach. */
+    /** Collects further damage in the log, because the recovery check stops at the first damage that it finds. */
     private final class Rest implements LogWalk.Visitor {
         @Override
         public void batch(Segment segment, int offset, ByteBuffer payload) {

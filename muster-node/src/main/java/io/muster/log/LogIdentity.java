@@ -38,7 +38,7 @@ public record LogIdentity(
         /** The maximum number of former cluster ids that are stored. */
         static final int GIVEN_UP_MAX = 64;
 
-        /** Copies the list. */
+        /** Creates a record with an unmodifiable copy of the former cluster ids. */
         public Successor {
             givenUp = List.copyOf(givenUp);
         }

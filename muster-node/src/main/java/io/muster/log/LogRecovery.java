@@ -232,7 +232,11 @@ final class LogRecovery {
         return opening == null || newest == null ? null : new End(at, scan, endsWithMark, opening, newest, records);
     }
 
-    /** Throws if a missing batch is proven to have been durable. */
+    /**
+     * Checks that the scan of the newest segment stopped at the end of the log or at a torn write. Throws {@link
+     * LogDamagedException} if the first unreadable batch had been fsynced, according to another batch header or the
+     * record of the last clean shutdown.
+     */
     private void requireNoDurableBatchMissing(Segment segment, SegmentScan scan, List<Segment> found, Window window) {
         long proven = Math.max(identity.cleanBatchSeq(), scan.highestDurableSeq());
         for (Segment other : found) {
@@ -271,7 +275,7 @@ final class LogRecovery {
     }
 
     /**
-     * The state of the pass from the oldest segment to the newest.
+     * The mode and the collected results of one replay of the log, from the oldest segment to the newest.
      *
      * @param finished collects the segments before the newest one
      * @param damagedFooters collects the segments with a damaged footer, unless footers are trusted

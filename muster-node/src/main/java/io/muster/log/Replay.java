@@ -83,8 +83,9 @@ final class Replay {
     }
 
     /**
-     * Returns whether all entries of a segment, except those of removed groups, are known to be committed. Only then
-     * may startup skip reading it, because a leader may count an uncommitted entry here toward its quorum.
+     * Returns whether all entries that a segment's footer lists are known to be committed, ignoring removed groups.
+     * Only then may startup skip reading the segment. An uncommitted entry must be verified first, because a leader may
+     * count this node's copy toward the quorum that commits it.
      */
     boolean settled(Footer footer) {
         return footer.endsWithin(id -> {
@@ -111,7 +112,10 @@ final class Replay {
         });
     }
 
-    /** Checks at the checkpoint that all entries which it includes were found. */
+    /**
+     * Compares the newest checkpoint with the records that precede it in the log. Throws {@link LogDamagedException} if
+     * an entry that it references is missing, or if a group's hard state differs.
+     */
     private void settle(Batch batch, int offset) {
         String lacking = groups.lacking(start.parts());
         if (!lacking.isEmpty() && !missing.isEmpty()) {
@@ -155,8 +159,9 @@ final class Replay {
     }
 
     /**
-     * Reads a record from before the checkpoint. The checkpoint has its effect, so only the positions of entries are
-     * needed. A group that the checkpoint lacks was removed before it.
+     * Processes a record that precedes the newest checkpoint. The checkpoint already includes the record's effect, so
+     * this method only indexes entries and notes hard states for comparison. Records of a group that the checkpoint
+     * lacks are ignored, because that group was removed.
      */
     private void gather(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);

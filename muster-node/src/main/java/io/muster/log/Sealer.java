@@ -23,7 +23,9 @@ final class Sealer {
 
     private static final int READ_AHEAD = 1 << 20;
 
-    /** A finished segment and its successor's link, which records where it ends. */
+    /**
+     * A segment that receives no more writes, and the LINK record of the next segment, which gives the end of its data.
+     */
     record Finished(Segment segment, Link next) {}
 
     /** The progress of verifying one segment. */
@@ -91,7 +93,7 @@ final class Sealer {
         }
     }
 
-    /** Verifies the next slice of a segment, and returns true at its end. */
+    /** Verifies about {@code slice} more bytes of a segment, and returns whether its verification has finished. */
     private boolean read(Reading reading, int slice) {
         Segment segment = reading.what.segment;
         long batch = 0;
@@ -171,7 +173,10 @@ final class Sealer {
         }
     }
 
-    /** Returns whether a segment was removed or the log was closed, so that its file may be in use elsewhere. */
+    /**
+     * Returns whether a segment has been removed from the log, or the log has been closed. The segment's file must then
+     * not be modified, because it may have been recycled or reopened.
+     */
     private boolean isReleased(Segment segment) {
         return closed || segment.seq() < oldest;
     }

@@ -26,8 +26,9 @@ final class SegmentBuilder {
     }
 
     /**
-     * Copies the valid part of the newest segment. Batches keep their numbers and offsets, so the index stays valid.
-     * The LINK and the headers of the copy declare all of them durable.
+     * Copies the valid batches of the newest segment to a new file during recovery, and returns a writer that appends
+     * to the copy. Batches keep their numbers and offsets, so the index of entry positions stays valid. The copy's LINK
+     * record and batch headers declare all copied batches durable.
      */
     BatchWriter copyOf(LogRecovery.End end, Window window) {
         Link link = end.at().link().copiedTo(header.segmentSeq(), end.records());

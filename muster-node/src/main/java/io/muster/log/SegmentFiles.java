@@ -67,7 +67,10 @@ final class SegmentFiles {
         return temp(header, temp -> device.create(temp, header.bytes()));
     }
 
-    /** Renames an unneeded segment durably, so that a power loss cannot restore its name after it is overwritten. */
+    /**
+     * Prepares an obsolete segment file for reuse by giving it the temporary name of the next segment. The rename is
+     * fsynced, because a power loss could otherwise leave the new content under the old name.
+     */
     void retire(Segment old, SegmentHeader next) {
         device.rename(old.name(), tempOf(next));
         device.forceDirectory(DIRECTORY);

@@ -84,7 +84,10 @@ final class SegmentPool {
         }
     }
 
-    /** Creates a segment that the log is waiting for. A full disk can be retried, and any other error is permanent. */
+    /**
+     * Creates the next segment when the log needs it and none has been preallocated. A full disk throws {@link
+     * LogFullException}, after which the call can be retried. Any other I/O error fails the log permanently.
+     */
     private Segment makeNow() {
         try {
             return make();

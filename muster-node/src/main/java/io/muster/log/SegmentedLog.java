@@ -30,7 +30,8 @@ import java.util.random.RandomGenerator;
  */
 public final class SegmentedLog implements LogStore {
     /**
-     * The divisor for the space at the end of a segment that is reserved in case the disk cannot hold another segment.
+     * The share of a segment that is kept in reserve for a full disk, as a divisor of the segment size. {@link #low}
+     * returns true once less than this share of the active segment is free.
      */
     private static final int RESERVE = 4;
 
@@ -355,7 +356,10 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /** Fails the log, and makes the next start read this segment, so that it finds the damage too. */
+    /**
+     * Fails the log after a read error, and returns the exception to throw. If the error is in a finished segment, also
+     * removes that segment's footer. The footer would let the next start skip the segment and miss the damage.
+     */
     private LogFailedException unreadable(long offset, String what, RuntimeException cause) {
         Segment segment = reader.segment();
         LogFailedException failure = latch.trip(segment.name(), offset, what, cause);

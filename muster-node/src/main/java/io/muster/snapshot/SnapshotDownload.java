@@ -42,16 +42,17 @@ public final class SnapshotDownload {
         }
 
         /**
-         * Returns how long a source node's speed is measured before a slow one is replaced: the retry timeout, or the
-         * time for two chunks if that is longer.
+         * Returns the period over which a download measures the speed of the sending node, before it replaces a slow
+         * sender. This is the retry timeout or the time for two chunks at the configured rate, whichever is longer.
          */
         public long trialNanos() {
             return Math.max(patienceNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
         }
 
         /**
-         * Returns the number of bytes that a source node must send within {@link #trialNanos} to be kept: one window,
-         * or the amount at half the configured rate if that is less.
+         * Returns the number of bytes that the sending node must deliver within {@link #trialNanos}, or else be
+         * replaced as too slow. This is the size of {@code window} chunks, or half of what the configured rate allows
+         * if that is less.
          */
         public long trialBytes() {
             return (long) Math.min((double) window * pieceBytes, bytesPerSecond * (trialNanos() / 2e9));

@@ -107,7 +107,10 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Verifies a snapshot that was marked as damaged, because the read error may have been transient. */
+    /**
+     * Rereads the snapshots of a group for which an earlier run left a {@code .bad} marker file. Deletes the marker if
+     * they are intact, because the earlier read error may have been transient.
+     */
     private void verifyMarked(String marker) {
         String name = marker.substring(0, marker.length() - BAD.length());
         Matcher snapshot = SNAPSHOT.matcher(name);
@@ -122,7 +125,10 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Marks a snapshot for full verification, because a start otherwise checks only its header and trailer. */
+    /**
+     * Creates a {@code .bad} marker file for a damaged snapshot, which makes the next start verify all of its content.
+     * Without the marker, a start checks only the header and trailer and could miss the damage.
+     */
     private void markDamaged(String name) {
         try {
             if (!device.exists(name + BAD)) {
@@ -245,7 +251,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Opens a pinned snapshot, and unpins it on failure. */
+    /** Opens a reader for a snapshot that the caller has pinned against deletion. Releases the pin if opening fails. */
     private SnapshotReader open(HeldSnapshots.Held held) {
         LogDevice.File file = null;
         try {

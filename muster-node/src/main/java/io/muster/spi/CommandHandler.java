@@ -26,8 +26,9 @@ public interface CommandHandler {
         }
 
         /**
-         * Returns only the unused command number 0, which tells peers that no command is supported. An empty set would
-         * disable their check.
+         * Returns a set with only the number 0, which no command has, to tell peers that this node can apply no
+         * command. An empty set would mean that the commands are not declared, and the leader would then not check
+         * them.
          */
         @Override
         public Set<Integer> commands() {

@@ -58,7 +58,7 @@ public interface PeerAuthenticator {
      * @param claims what {@link io.muster.MusterNode#claims} returns; they replace earlier claims of the same names
      */
     record Accepted(Instant expiry, Map<String, List<String>> claims) implements Verdict {
-        /** Copies the claims. */
+        /** Creates a verdict with a deep, unmodifiable copy of the claims. The expiry must not be null. */
         public Accepted {
             Objects.requireNonNull(expiry, "expiry");
             claims = claims.entrySet().stream()
@@ -81,7 +81,10 @@ public interface PeerAuthenticator {
      * @param reason the cause and the remedy, which both nodes log
      */
     record Refused(String reason) implements Verdict {
-        /** Replaces a null reason, such as the message of an exception, so that the refusal takes effect. */
+        /**
+         * Creates a refusal, with a default text if the reason is null. Null is allowed so that a peer is still refused
+         * when the reason is taken from an exception that has no message.
+         */
         public Refused {
             reason = Objects.requireNonNullElse(reason, "no reason was given");
         }

@@ -14,7 +14,10 @@ public record PeerExtensions(
     /** The value with no authenticators and no custom discovery. */
     public static final PeerExtensions NONE = new PeerExtensions(List.of(), null);
 
-    /** Copies the list. */
+    /**
+     * Creates the extensions with an unmodifiable copy of {@code authenticators}, so later changes to that list have no
+     * effect.
+     */
     public PeerExtensions {
         authenticators = List.copyOf(authenticators);
     }

@@ -73,8 +73,9 @@ public interface SystemTasks {
     }
 
     /**
-     * Rethrows a failure that must terminate the current thread, which applies only to a simulated crash. Code that
-     * catches every {@code Throwable} calls this method first.
+     * Rethrows a caught failure if it must terminate the current thread, and otherwise returns. The only such failure
+     * is the one with which the simulator crashes a node, so the default implementation does nothing. Code that catches
+     * every {@code Throwable} calls this method first.
      *
      * @param failure the caught failure
      */

@@ -45,8 +45,9 @@ public final class TlsSession {
     private ByteBuffer unsent;
     private int handshakeBytes;
     private X509Certificate @Nullable [] peer;
-    // Whether the handshake thread is running a delegated task. Only {@link #advance} clears it, so that a pending wrap
-    // always precedes the next unwrap.
+    // Whether the TLS engine has been handed to the handshake thread for a delegated task. The flag is cleared by
+    // {@link #advance} rather than by that thread, so that the engine's pending output is produced before any more
+    // input is decrypted.
     private boolean computing;
     private volatile boolean computed;
     private volatile boolean closed;
@@ -254,7 +255,10 @@ public final class TlsSession {
         checkName(Objects.requireNonNull(peer)[0], nodeId);
     }
 
-    /** Checks an authenticated peer against the current credentials. */
+    /**
+     * Verifies the peer's certificate again after this node's credentials were reloaded, and throws if it is no longer
+     * trusted. Does nothing before the handshake has completed.
+     */
     public void checkAgain() throws TlsFailure {
         if (peer != null) {
             verify(peer);

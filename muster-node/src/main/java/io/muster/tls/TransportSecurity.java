@@ -171,8 +171,8 @@ public final class TransportSecurity {
     }
 
     /**
-     * Checks that a new certificate is valid under its own CA file, because peers with that file would otherwise reject
-     * it.
+     * Checks that this node's reloaded certificate is trusted by the CA certificates that were loaded with it. If it is
+     * not, peers that use the same CA certificates would reject this node.
      */
     private static void checkReplacement(Credentials next) throws GeneralSecurityException {
         X509Certificate[] chain = next.chain().toArray(X509Certificate[]::new);

@@ -108,8 +108,9 @@ final class Acceptor implements SelectionHandler {
     }
 
     /**
-     * Closes the oldest connection with a pending handshake if there are too many. Members complete the handshake
-     * quickly, so idle clients cannot lock them out.
+     * Makes room for a new connection if the limit on pending handshakes is reached, for its address or in total, by
+     * closing the oldest such connection. Refusing the new connection instead would let idle clients lock members out.
+     * Members finish their handshake quickly, so theirs is rarely the oldest.
      */
     private void evictUnidentified(InetAddress address) {
         LinkBounds bounds = table.config.bounds();

@@ -32,7 +32,10 @@ final class Dial {
     @Nullable
     Link link;
 
-    /** Whether dialling has stopped, because the address has answered an identity probe or was removed. */
+    /**
+     * Whether no further connection attempts are made. This is set when the address is removed, or when it was dialled
+     * only to learn which node listens there and that node has answered.
+     */
     boolean finished;
 
     Dial(PeerAddress address, int lane) {
@@ -60,7 +63,10 @@ final class Dial {
         known = addresses;
     }
 
-    /** Returns the resolved addresses in turn, because some may be unreachable. */
+    /**
+     * Returns the IP address for the next connection attempt, or null if none is known. Successive calls rotate through
+     * the host's addresses, because some of them may be unreachable.
+     */
     @Nullable
     InetAddress nextAddress() {
         return known.isEmpty() ? null : known.get(Math.floorMod(turn++, known.size()));

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Opens outbound connections: resolves the host, connects, and backs off with jitter after each failure. */
 final class Dialler {
     /**
-     * The divisor of the maximum back-off after a refused connection, which usually means that the peer is restarting.
+     * The factor by which the maximum delay between connection attempts is reduced after a refused connection. A
+     * refusal usually means that the peer is restarting and will soon listen again.
      */
     private static final int UNREACHABLE_BACKOFF_DIVISOR = 4;
 
@@ -56,7 +57,10 @@ final class Dialler {
      */
     record Lookups(Resolver resolver, Runnable whenResolved) {}
 
-    /** Advances one outbound connection, and returns the time of its next step. */
+    /**
+     * Starts the DNS lookup or connection attempt for a peer address if one is due, and returns the time at which to
+     * call this method again.
+     */
     long step(Dial dial) {
         if (dial.link != null || dial.finished) {
             return table.now + LinkTable.FAR_NANOS;

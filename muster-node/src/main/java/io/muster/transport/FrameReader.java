@@ -162,7 +162,9 @@ final class FrameReader {
         return null;
     }
 
-    /** Releases the memory of the previous frame. */
+    /**
+     * Returns the memory that was reserved for a large frame to the shared budget, unless that frame is still arriving.
+     */
     private void release() {
         if (granted > 0 && large == null) {
             memory.give(granted);

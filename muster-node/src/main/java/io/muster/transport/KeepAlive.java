@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the traffic of one {@link Link} to decide when to send a ping and when the peer has timed out. */
 final class KeepAlive {
-    /** The time per byte (256 KiB/s) that a large frame may take to arrive, in addition to one election timeout. */
+    /**
+     * The time that a large frame is allowed for each of its bytes, which corresponds to 256 KiB/s. The frame must
+     * arrive within the idle timeout plus its length times this value.
+     */
     private static final long BYTE_NANOS = 1_000_000_000L >> 18;
 
     private final LinkTable table;
@@ -79,8 +82,9 @@ final class KeepAlive {
     }
 
     /**
-     * Treats the peer as just heard after this process was paused, since the peer may have been paused too. This
-     * happens only once until more bytes arrive, so that repeated pauses cannot hide a dead peer.
+     * Restarts the idle timeout after this process was paused, because the peer may have been paused too. The timeout
+     * is restarted only if bytes have arrived since the previous pause, so that repeated pauses cannot hide a dead
+     * peer.
      */
     void excludeProcessPause() {
         if (receivedAt - table.resumedAt > 0) {

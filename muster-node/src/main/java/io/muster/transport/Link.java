@@ -372,7 +372,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Resumes reading if memory is available again. */
+    /** Tries to continue reading if this link was paused because there was no memory for a large incoming frame. */
     void resume() {
         if (paused && state == State.UP) {
             keepAlive.received();
@@ -383,7 +383,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Handles the deadlines, and returns the time of the next one. */
+    /** Closes this link if it has timed out, sends a ping if one is due, and returns the time of the next check. */
     long onTimer() {
         return switch (state) {
             case CONNECTING -> untilDeadline(DisconnectReason.CONNECT_TIMEOUT, "connect timed out");

@@ -29,7 +29,10 @@ public record LinkBounds(
         var unused = new FrameLimits(frameBytes, entryBytes, 0);
     }
 
-    /** Returns the limits for received frames, with a local term of 0. */
+    /**
+     * Returns the size limits for received frames. The result assumes that this node's Raft term is 0; {@link
+     * FrameLimits#withOwnTerm} sets the real term, against which the terms of peers are checked.
+     */
     FrameLimits frames() {
         return new FrameLimits(frameBytes, entryBytes, 0);
     }

@@ -92,7 +92,10 @@ final class LinkTable {
         return count;
     }
 
-    /** Returns the oldest accepted connection without a handshake, from one address or from any. */
+    /**
+     * Returns the oldest inbound connection from an address that has not completed its handshake, or null if there is
+     * none. A null address matches all connections.
+     */
     @Nullable
     Link oldestUnidentified(@Nullable InetAddress address) {
         for (Link link : links) {

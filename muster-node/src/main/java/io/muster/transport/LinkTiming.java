@@ -33,7 +33,10 @@ public record LinkTiming(
         }
     }
 
-    /** Returns the default timing with the three configurable values. */
+    /**
+     * Returns a timing with the given ping interval, idle timeout and handshake timeout, and the default connect
+     * timeout and back-off.
+     */
     public static LinkTiming of(Duration heartbeat, Duration election, Duration handshake) {
         return new LinkTiming(
                 heartbeat, election, Duration.ofSeconds(1), handshake, Duration.ofMillis(50), Duration.ofSeconds(2));

@@ -72,7 +72,8 @@ public final class Lookup<T> {
     }
 
     /**
-     * Sets an empty result if the lookup failed, because the caller waits for a result before it starts another lookup.
+     * Sets the result to an empty list if the lookup ended without one. A null result means that the lookup is still
+     * running, so the caller would otherwise never start another.
      */
     private void finish() {
         if (found == null) {

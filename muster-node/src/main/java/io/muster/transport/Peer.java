@@ -64,8 +64,9 @@ final class Peer {
     }
 
     /**
-     * Returns whether a connecting process is the one that the currently connected process replaced. Both are then
-     * alive with the same node id, and would displace each other's connections forever.
+     * Returns whether two running processes use this peer's node id. That is assumed if the connecting process, whose
+     * incarnation (an id that changes at each start) is {@code theirs}, is the predecessor of the connected one.
+     * Admitting it would let the two displace each other's connections forever.
      */
     boolean isDuplicateProcess(long theirs) {
         boolean present = controlLink != null || bulkLink != null;

@@ -38,7 +38,9 @@ final class TicketExchange {
 
         @Nullable
         TicketHolder peer;
-        /** Whether the handshake may proceed. */
+        /**
+         * Whether the peer's credentials (tickets) were accepted or are optional, so that the handshake may proceed.
+         */
         boolean passed;
 
         boolean valid;
@@ -166,7 +168,10 @@ final class TicketExchange {
         }
     }
 
-    /** Reports tickets that are not valid, and returns whether the link stays open. */
+    /**
+     * Closes a link and returns false if the peer's credentials (tickets) were refused and authentication is required.
+     * Otherwise returns true, after logging the reason if the peer's newest credentials are invalid.
+     */
     private boolean tolerates(Link link, TicketHolder peer, @Nullable Verdict verdict) {
         if (verdict instanceof Refused refused && authentication.isRequired()) {
             link.refuse(

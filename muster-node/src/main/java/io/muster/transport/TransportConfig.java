@@ -24,7 +24,7 @@ public record TransportConfig(
     /** The default value of {@code muster.node.port}. */
     public static final int DEFAULT_PORT = 9993;
 
-    /** Checks the address. */
+    /** Checks that the host is not blank and the port is between 0 and 65535. */
     public TransportConfig {
         if (host.isBlank() || port < 0 || port > 65_535) {
             throw new IllegalArgumentException("cannot listen on '" + host + ":" + port

@@ -75,8 +75,9 @@ public sealed interface Call
         }
 
         /**
-         * Creates a query for a node's newest snapshot, which {@link SnapshotHeld} answers. No entry has term 0, so a
-         * build without this query answers that it has no such snapshot.
+         * Creates a query for a node's newest snapshot, which {@link SnapshotHeld} answers. The query is encoded as a
+         * chunk request with term 0, which no entry has. An older release that does not know the query therefore
+         * answers that it has no such snapshot.
          *
          * @param least the index that the snapshot must cover
          */

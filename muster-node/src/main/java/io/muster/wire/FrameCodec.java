@@ -71,7 +71,10 @@ public final class FrameCodec {
         CallFrames.encode(call, target);
     }
 
-    /** Writes the body at its final offset, leaves the position at the start of the frame, and returns the checksum. */
+    /**
+     * Writes a frame's body after the space for its header, and returns the body's checksum. The buffer stays
+     * positioned at the start of the frame, so that the caller can write the header next.
+     */
     static int placeBody(FrameKind kind, Payload payload, ByteBuffer target) {
         int start = target.position();
         target.position(start + kind.headerBytes());
@@ -80,7 +83,10 @@ public final class FrameCodec {
         return RecordFormat.crc(target, start + kind.headerBytes(), payload.size());
     }
 
-    /** Writes both checksums and the length of a body that is already in place, and advances past it. */
+    /**
+     * Ends a frame header with the body checksum, the header checksum and the body length. Then advances the buffer
+     * past the body, which {@link #placeBody} has already written.
+     */
     static void endWithBody(ByteBuffer target, int start, int bodySum, int bytes) {
         FixedPack.u32(target, bodySum);
         FixedPack.seal(target, start);

@@ -79,7 +79,7 @@ public final class HelloCodec {
         return packer.toByteArray();
     }
 
-    /** Counts the optional keys that have a value. */
+    /** Returns the number of optional entries that {@code info} adds to the encoded handshake map. */
     private static int more(HandshakeInfo info) {
         return (info.namedAt() > 0 ? 1 : 0)
                 + (info.voters() > 0 ? 1 : 0)

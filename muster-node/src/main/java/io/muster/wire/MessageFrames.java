@@ -271,7 +271,10 @@ final class MessageFrames {
         return entry;
     }
 
-    /** Validates a configuration, because the core uses it without a further check. */
+    /**
+     * Throws {@link FrameException} unless a received cluster membership can be decoded. The Raft core uses the
+     * membership without checking it again.
+     */
     static void checkMembers(Payload members, EntryId last) {
         try {
             Membership.decode(members);

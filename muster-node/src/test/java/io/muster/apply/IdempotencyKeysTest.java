@@ -85,7 +85,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void aKeyExpiresEvenBehindAnOlderKeyWithALongerWindow() {
+    void anExpiredKeyCanBeReusedWhileAnOlderKeyHasNotExpiredYet() {
         journal.write(7, 1, 0, new Envelope.Key("long", 1000 * MINUTE, 10), "a");
         journal.write(7, 2, 0, new Envelope.Key("short", MINUTE, 10), "b");
         journal.now += 2 * MINUTE;
@@ -112,7 +112,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void keysAreBoundedInBytes() {
+    void keysAreEvictedWhenTheirTotalSizeExceedsTheByteLimit() {
         Journal small = new Journal(new ApplyLimits(10, 10, 1 << 20, 1 << 20, 2000));
         small.open(7);
         for (int i = 1; i <= 50; i++) {

@@ -155,7 +155,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aSmallCustomSnapshotIsBufferedWhenFrozen() throws IOException {
+    void aStateCapturedThroughACustomSaveMethodExcludesLaterCommands() throws IOException {
         TypedStateMachine machine = TypedStateMachine.of(new Own());
         apply(machine, new Line("a", 2));
         byte[] then = saved(machine);

@@ -63,7 +63,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void anEntryThatCannotBeReadHalts() {
+    void applyingAMalformedEntryHaltsTheReplica() {
         Journal journal = new Journal();
         ApplyHaltedException e = assertThrows(
                 ApplyHaltedException.class, () -> journal.append(EntryKind.COMMAND, Payload.wrap(new byte[40])));

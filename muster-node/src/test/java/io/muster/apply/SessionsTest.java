@@ -82,7 +82,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionKeepsNoMoreResultsThanItsWindow() {
+    void aCommandTooFarBehindTheNewestSequenceNumberOfItsSessionIsRejectedAsStale() {
         Journal small = new Journal(new ApplyLimits(10, 4, 1 << 20, 1 << 20, 1 << 20));
         small.open(7);
         for (int i = 1; i <= 5; i++) {
@@ -143,7 +143,7 @@ class SessionsTest {
     }
 
     @Test
-    void anOverdueSessionIsUsableUntilItIsRemoved() {
+    void aSessionPastItsTimeoutStillAcceptsCommandsIfItHasNotBeenEvicted() {
         journal.open(7);
         journal.write(7, 1, "add");
         journal.now += 1000 * MINUTE;
@@ -193,7 +193,7 @@ class SessionsTest {
     }
 
     @Test
-    void oneIndexPreventsAllEvictedSessionsFromReopening() {
+    void repeatingTheOpenRequestOfAnyEvictedSessionIsRejected() {
         Journal small = new Journal(new ApplyLimits(2, 10, 1 << 20, 1 << 20, 1 << 20));
         for (int session = 1; session <= 1000; session++) {
             assertEquals(Applied.Kind.SESSION_OPENED, small.open(session).kind());
@@ -211,7 +211,7 @@ class SessionsTest {
     }
 
     @Test
-    void aRejectedOpenReturnsAnIndexThatAllowsANewSession() {
+    void aRejectedClientCanOpenANewSessionWithTheLogIndexOfTheRejection() {
         Journal small = new Journal(new ApplyLimits(1, 10, 1 << 20, 1 << 20, 1 << 20));
         small.open(1);
         small.open(2);

@@ -106,7 +106,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void malformedBytesAreRejectedAndCommandsOfAnotherTypeHalt() {
+    void applyRejectsGarbageButThrowsADecodingErrorForAWellFormedCommandOfAnotherType() {
         TypedStateMachine typed = TypedStateMachine.of(new Ledger());
         for (byte[] garbage :
                 List.of(new byte[0], new byte[] {1, 2, 3}, new byte[] {(byte) 0xc1}, new byte[] {(byte) 0x93})) {

@@ -101,7 +101,7 @@ class JwtAuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"t7", "account", "n2"})
-    void revokesByTokenSubjectOrNode(String name) throws Exception {
+    void aTokenIsRefusedOnceTheRevocationFileListsItsIdSubjectOrNode(String name) throws Exception {
         keys.put(JWT + "subject", "account");
         file("revoked-file", "");
         assertInstanceOf(Accepted.class, check("'exp':200,'sub':'account','jti':'t7'"));

@@ -140,7 +140,7 @@ class ApplicationTypesTest {
     record Replies(Reply<Integer> jackson, Bound jsonb) {}
 
     @Test
-    void anAnnotatedTypeGoesThroughJacksonOrJsonb() {
+    void aTypeStoredAsJsonRoundTripsUnderItsJacksonOrJsonbPropertyNames() {
         Set<String> tags = new LinkedHashSet<>(List.of("b", "a"));
         Replies replies = new Replies(new Reply<>(7, List.of(2, 1), tags), new Bound("n"));
         survives(Replies.class, replies);

@@ -172,7 +172,7 @@ class CollectionFormsTest {
 
     /** A restored replica would stop evicting entries, and diverge. */
     @Test
-    void aBoundedMapSubclassCreatedByAWriteIsRejected() {
+    void savingFailsIfAMapThatOverridesRemoveEldestEntryWasAddedToTheState() {
         State state = new State();
         LiveState live = STATE.of(state);
         Map<String, Integer> harmless = new HashMap<>() {

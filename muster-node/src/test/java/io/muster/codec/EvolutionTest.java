@@ -149,7 +149,7 @@ class EvolutionTest {
     }
 
     @Test
-    void aBareRecordDoesNotDecodeAsASealedType() {
+    void aValueEncodedAsItsRecordTypeFailsToDecodeAsItsSealedSupertype() {
         TypeCodec<Samples.Figure> figures = codecs.of(Samples.Figure.class, "reader");
         byte[] bare = codecs.<Samples.Circle>of(Samples.Circle.class, "w").encode(new Samples.Circle(1));
         assertThrows(MalformedValueException.class, () -> figures.decode(bare));

@@ -100,7 +100,7 @@ class FrozenTest {
     }
 
     @Test
-    void aLargeMutableStateIsNotFrozen() {
+    void capturingAStateReturnsNullIfItsMutableValuesExceedTheBufferLimit() {
         Changing changing = new Changing();
         LiveState live = state(changing);
         String text = "x".repeat(1 << 10);

@@ -58,7 +58,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void nestedFalseCountsCauseNoLargeAllocation() {
+    void nestedArraysWithOverstatedLengthsAreRejectedWithoutALargeAllocation() {
         // Each level claims as many elements as bytes remain, so allocating by the counts would take gigabytes.
         record Nest(Nest[] inner) {}
         TypeCodec<Nest> codec = Samples.codec(Nest.class);
@@ -125,7 +125,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void aCycleEndsAtTheDepthLimit() {
+    void encodingOrHashingACyclicValueThrowsNotEncodableException() {
         List<Tree> children = new ArrayList<>();
         Tree root = new Tree("root", children);
         children.add(root);
@@ -135,7 +135,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void sharedReferencesThatWouldFillTheMemoryEndAtTheByteLimit() {
+    void encodingThrowsWhenRepeatedReferencesExpandASmallValueBeyondTheSizeLimit() {
         record Twice(@Nullable Twice left, @Nullable Twice right, byte @Nullable [] load) {}
         Twice value = new Twice(null, null, new byte[1 << 16]);
         for (int i = 0; i < 40; i++) {

@@ -100,7 +100,7 @@ class JsonViewTest {
     }
 
     @Test
-    void inputAcceptsOrdinarySpellings() {
+    void jsonInputAcceptsLowerCaseEnumsQuotedNumbersAndTimeOffsets() {
         String json = SHOWN.replace("***", NUMBER)
                 .replace("FAST", "fast")
                 .replace(":2,", ":\"2\",")

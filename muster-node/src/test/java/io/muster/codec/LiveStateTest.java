@@ -275,7 +275,7 @@ class LiveStateTest {
 
     /** A removed superclass had a field with the same name. */
     @Test
-    void aRemovedFieldDoesNotOverwriteAFieldOfTheSameName() {
+    void aStoredFieldOfARemovedClassDoesNotOverwriteASameNamedFieldOnRestore() {
         for (String gone : List.of("Aaa.balance", "Zzz.balance")) {
             Account account = new Account();
             Packer out = new Packer();
@@ -305,7 +305,7 @@ class LiveStateTest {
 
     /** The class and its superclass have a field of the same name, and only the class was renamed. */
     @Test
-    void fieldsOfARenamedClassAreDistinguishedFromInheritedOnes() {
+    void aRenamedClassRestoresBothItsOwnFieldAndAnInheritedFieldOfTheSameName() {
         Payments payments = new Payments();
         ((Ledger) payments).entries.put("a", 1);
         payments.entries.add(7);

@@ -77,7 +77,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void argumentsThatWouldLoseTheirOrderAreRejectedExceptInAReplay() {
+    void aReverseSortedArgumentIsRejectedByEncodeButAcceptedByEncodeInAnyOrder() {
         ArgumentsCodec codec = new Codecs(List.of()).arguments(new Type[] {Bids.class}, new String[] {"bids"}, "place");
         Object[] arguments = {new Bids(filled(new TreeSet<>(Comparator.reverseOrder())))};
         assertThrows(NotEncodableException.class, () -> codec.encode(arguments));

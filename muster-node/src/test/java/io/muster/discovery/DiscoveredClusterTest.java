@@ -148,7 +148,7 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void aDiscoveredNodeCountsOnlyOnceItIsAuthenticated() {
+    void noLeaderIsElectedUntilTheAuthenticatorAcceptsTheThirdDiscoveredNode() {
         AtomicBoolean admitted = new AtomicBoolean();
         chooseAddresses();
         for (int index = 0; index < 3; index++) {

@@ -29,7 +29,7 @@ class CorpusTest {
 
     @ParameterizedTest
     @EnumSource
-    void validInputsBreakNothing(Target target) {
+    void eachFuzzTargetRunsItsSeedInputsWithoutFailure(Target target) {
         replay(target, target.seeds());
     }
 
@@ -44,7 +44,7 @@ class CorpusTest {
     }
 
     @Test
-    void eachDirectoryOfInputsHasItsTarget() throws IOException {
+    void theCorpusHasExactlyOneDirectoryPerFuzzTarget() throws IOException {
         Set<String> expected = Arrays.stream(Target.values())
                 .map(target -> target.type().getSimpleName())
                 .collect(Collectors.toSet());

@@ -166,7 +166,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aMissingSegmentIsDamageOnlyIfAGroupNeedsIt() {
+    void aMissingSegmentPreventsOpeningTheLogOnlyIfItHeldUncompactedEntries() {
         SegmentedLog log = longLog();
         write(log, compact(1, 333, 1), compact(2, 3, 1));
         log.force();
@@ -260,7 +260,7 @@ final class CompactionTest {
     }
 
     @Test
-    void oldSegmentsOfAnotherSizeAreDeleted() {
+    void compactedSegmentsAreDeletedInsteadOfReusedAfterTheSegmentSizeChanges() {
         longLog();
         SegmentedLog log = Logs.open(device, new LogOptions(64 << 10, 512, true), new SplittableRandom(5));
         write(log, compact(1, 600, 1), compact(2, 6, 2));

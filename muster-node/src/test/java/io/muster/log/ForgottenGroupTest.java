@@ -45,7 +45,7 @@ final class ForgottenGroupTest {
 
     /** Its records remain in segments that other groups need, before and after the recovery checkpoint. */
     @Test
-    void remainingRecordsDoNotRestoreAForgottenGroup() {
+    void aRemovedGroupStaysRemovedAfterARestartAlthoughItsRecordsAreStillOnDisk() {
         SegmentedLog log = Logs.open(device);
         append(log, 1, 1, 3, 300);
         append(log, 2, 1, 3, 300);
@@ -66,7 +66,7 @@ final class ForgottenGroupTest {
 
     /** The record either fits the active segment or starts the next one. */
     @Test
-    void aGroupIsForgottenAtAnyFillLevelOfTheSegment() {
+    void removingAGroupSurvivesARestartHoweverFullTheActiveSegmentWas() {
         for (int filled = 0; filled < 80; filled++) {
             CrashDevice full = new CrashDevice();
             SegmentedLog log = Logs.open(full);

@@ -86,7 +86,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aRepeatedClusterChangeDoesNotTearTheOnlyDurableCopy() {
+    void theIdentityStaysReadableAfterTwoCrashesWhileChangingTheClusterId() {
         for (int seed = 0; seed < 400; seed++) {
             CrashDevice disk = new CrashDevice();
             IdentityFile killed = open(disk, Logs.OWNER, 1);
@@ -152,7 +152,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aDamagedSlotNeverMakesACrashedLogAppearCleanOrNew() {
+    void aCrashedLogRecoversItsTermIfEitherCopyOfTheIdentityIsDamaged() {
         SegmentedLog log = Logs.open(device);
         log.write(java.util.List.of(Logs.vote(1, 1, 5, 3)));
         log.force();

@@ -155,7 +155,7 @@ final class LogFailureTest {
 
     /** Otherwise its snapshots would be deleted, and after a crash its log would depend on a missing snapshot. */
     @Test
-    void aGroupIsNotForgottenWhileTheDiskIsFull() {
+    void removingAGroupOnAFullDiskThrowsAndKeepsItsEntriesUntilARetrySucceeds() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);
@@ -245,7 +245,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aBrokenInvariantStopsTheLog() {
+    void anAppendWithAnIndexGapThrowsAndMakesLaterCallsFail() {
         SegmentedLog log = Logs.open(device);
         assertThrows(InvariantViolation.class, () -> log.write(List.of(append(1, 1), append(5, 5))));
         isPoisoned(log, assertThrows(LogFailedException.class, log::force));

@@ -59,7 +59,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void garbageAfterACleanEndCausesANewSegment() {
+    void aCleanlyClosedLogWithTrailingGarbageReopensWithItsEntriesInANewSegment() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();
@@ -72,7 +72,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void anyCorruptionBeforeACleanEndIsDamage() {
+    void aCleanlyClosedLogFailsToOpenIfAnyByteOfItsLastBatchesIsCorrupt() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();
@@ -94,7 +94,7 @@ final class RecoveryTest {
 
     @Test
     @Tag("MU5")
-    void theNewestHardStateWinsAfterAnyStop() {
+    void theLastSavedHardStateIsRestoredAfterACrashAndAfterACleanStop() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3), Logs.vote(1, 2, 1, 5)));
         log.write(List.of(Logs.vote(1, 3, 2, 6), Logs.vote(1, 4, 4, 0)));
@@ -132,7 +132,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void losingAllSegmentsIsDamageAfterACrash() {
+    void openingTheLogFailsIfAllSegmentsAreMissingAfterACrash() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 1)));
         log.force();
@@ -141,7 +141,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void losingAllSegmentsIsDamageAfterACleanStop() {
+    void openingTheLogFailsIfAllSegmentsAreMissingAfterACleanStop() {
         Logs.open(device).close();
         device.lose(SEGMENT);
         assertThrows(LogDamagedException.class, () -> Logs.open(device));
@@ -216,7 +216,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aCheckpointThatContradictsEarlierRecordsIsDamage() {
+    void openingTheLogFailsIfTheTermInACheckpointContradictsEarlierRecords() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(Logs.vote(1, 1, 3, 1), append(1, 300), Logs.vote(1, 2, 4, 1)));
         log.force();

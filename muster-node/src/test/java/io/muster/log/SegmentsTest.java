@@ -195,7 +195,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aBatchSplitOverSegmentsSurvivesAnyCrashAsAPrefix() {
+    void aCrashDuringAWriteThatSpansSegmentsLeavesAnIntactPrefixOfItsEntries() {
         for (int seed = 0; seed < 200; seed++) {
             RandomGenerator random = new SplittableRandom(seed);
             CrashDevice disk = new CrashDevice();
@@ -263,7 +263,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("MU64")
-    void anyCorruptionInAFinishedSegmentIsDamage() {
+    void openingTheLogFailsIfABitIsFlippedInABatchOfAnOlderSegment() {
         logOfManySegments();
         String name = "log/" + device.list("log").get(2);
         RandomGenerator random = new SplittableRandom(3);
@@ -309,7 +309,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aCorruptLinkInTheNewestSegmentIsDamage() {
+    void openingTheLogFailsIfTheNewestSegmentHasACorruptLinkToItsPredecessor() {
         SegmentedLog log = logOfManySegments();
         log.mark();
         String name = "log/" + device.list("log").getLast();

@@ -154,7 +154,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU64")
-    void anyFlippedByteBeforeTheLastBatchIsDamage() {
+    void openingTheLogFailsIfAByteIsCorruptInABatchOtherThanTheLast() {
         byte[] whole = device.bytes(SEGMENT);
         for (int unit = 1; unit <= 3; unit++) {
             for (int at = start(unit); at < payloadEnd(whole, start(unit)); at++) {
@@ -215,7 +215,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU65")
-    void batchesOfAnotherFileNeverParse() {
+    void recoveryIgnoresATrailingBatchThatWasCopiedFromAnotherSegmentFile() {
         // recovery makes a copy under a new salt; then an old batch with the next number appears behind its end
         byte[] old = device.bytes(SEGMENT).clone();
         byte[] torn = old.clone();

@@ -44,7 +44,7 @@ class SnapshotCompressionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 99, 100, 101, 1000})
-    void aPeerGetsTheBytesOfAnUncompressedSnapshot(int length) {
+    void readingACompressedSnapshotFromAnOffsetReturnsTheOriginalBytes(int length) {
         byte[] content = Snapshots.content(1, length);
         assertEquals(write(Snapshots.open(new CrashDevice()), 0, content), write(Snapshots.open(disk), 3, content));
         try (SnapshotReader reader =
@@ -57,7 +57,7 @@ class SnapshotCompressionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 9})
-    void fullChunksShrinkUnlessTheyAreRandom(int level, @TempDir Path directory) {
+    void aSnapshotOfRandomBytesAndZerosCompressesToAboutTheSizeOfTheRandomBytes(int level, @TempDir Path directory) {
         int chunk = SnapshotStore.CHUNK_BYTES_MAX;
         byte[] content = Arrays.copyOf(Snapshots.content(1, chunk), 3 * chunk + 5);
         LogDevice real = new FileDevice(directory);

@@ -248,7 +248,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void pingFloodWithoutReadingIsBounded() {
+    void aPeerThatFloodsPingsWithoutReadingRepliesDoesNotDisconnectOtherPeers() {
         try (RawClient n2 = joined(Hello.CONTROL)) {
             ByteBuffer pings = ByteBuffer.allocate(LinkFrames.PING_BYTES * 1000);
             for (int i = 0; i < 1000; i++) {

@@ -276,7 +276,7 @@ class NioTransportTest {
     }
 
     @Test
-    void newerConnectionReplacesAnOlderOneAndItsMessages() {
+    void whenARestartedPeerConnectsItsOldConnectionsCloseAndDeliverNoMoreMessages() {
         Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         long n2 = NodeKey.of("n2");

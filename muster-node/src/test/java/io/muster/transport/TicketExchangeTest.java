@@ -216,7 +216,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void nothingPassesInEitherDirectionWithoutAValidTicketForTheSameId() throws Exception {
+    void connectionsToAndFromAPeerAreRefusedUnlessItHasAValidTicketForItsOwnId() throws Exception {
         Attestation wrong = new Attestation();
         wrong.evidence = "wrong";
         LoopbackTransports.Member n1 = start("n1", new Attestation());

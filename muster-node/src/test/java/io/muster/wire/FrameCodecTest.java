@@ -132,7 +132,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void lengthIsCheckedBeforeAnythingElse() {
+    void anInvalidFrameLengthIsRejectedFromTheFourBytePrefixAlone() {
         for (int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, (64 << 20) - 3}) {
             ByteBuffer prefix = ByteBuffer.allocate(4).putInt(0, length);
             assertReason(
@@ -194,7 +194,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aChunkOutsideItsSnapshotIsRejected() {
+    void aSnapshotChunkThatContradictsTheTotalLengthOrFoundFlagOfItsFrameIsRejected() {
         byte[] good = Samples.frame("snapshot-piece");
         long total = ByteBuffer.wrap(good).getLong(33);
         assertEquals(1_048_580, total);
