@@ -27,7 +27,10 @@ final class ApplyFeed {
         this.applied = from;
     }
 
-    /** Resumes after a restored snapshot and abandons any fetch in progress. */
+    /**
+     * Continues with the entry after {@code index}, because the state machine is restored from a snapshot that ends
+     * there. Abandons any read of older entries from storage.
+     */
     void restore(long index) {
         delivered = index;
         fetching = false;
@@ -41,7 +44,10 @@ final class ApplyFeed {
         return outstandingBytes;
     }
 
-    /** Passes entries up to the given index to the state machine, within the byte limit. */
+    /**
+     * Passes the entries up to {@code upTo} to the state machine. Stops early when the bytes that wait to be applied
+     * reach their limit.
+     */
     void advance(long upTo, Effects effects) {
         while (delivered < upTo && !fetching && outstandingBytes < bytesMax) {
             long freeBytes = bytesMax - outstandingBytes;

@@ -14,7 +14,8 @@ final class Candidate implements RoleState {
     private final long round;
     private final Tally tally;
     private long deadline;
-    // The candidate's own vote counts once the write with this sequence number is durable.
+    // The sequence number of the storage write that saves the candidate's vote for itself. That vote counts only once
+    // the write is durable.
     private final long voteSequence;
 
     private Candidate(ReplicaState state, boolean pre, boolean forTransfer) {
@@ -41,7 +42,10 @@ final class Candidate implements RoleState {
         return candidate;
     }
 
-    /** Starts an election in a new term. {@code forTransfer} is true if the leader requested it for a transfer. */
+    /**
+     * Starts an election in a new term. {@code forTransfer} is true if the leader asked this replica to campaign in
+     * order to hand leadership over to it.
+     */
     static RoleState campaign(ReplicaState state, boolean forTransfer) {
         state.enterTerm(state.term() + 1);
         state.vote(state.config.self());

@@ -40,7 +40,10 @@ final class Configurations {
         return latest.membership;
     }
 
-    /** Returns the entry of the current configuration, or the last entry of the snapshot that contains it. */
+    /**
+     * Returns the id of the log entry that holds the current configuration. If the configuration came from a snapshot,
+     * returns the id of the snapshot's last entry.
+     */
     EntryId latestEntry() {
         return latest.entry;
     }

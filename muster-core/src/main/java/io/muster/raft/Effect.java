@@ -36,7 +36,7 @@ public sealed interface Effect
      * @param entries consecutive entries; each index is delivered exactly once between two restarts
      */
     record Apply(List<Entry> entries) implements Effect {
-        /** Copies the list. */
+        /** Makes an immutable copy of {@code entries}. */
         public Apply {
             entries = List.copyOf(entries);
         }
@@ -103,14 +103,15 @@ public sealed interface Effect
     record RefuseRead(long read, Refusal refusal) implements Effect {}
 
     /**
-     * Reports that a requested operation has started. {@link Status} shows whether it completes.
+     * Reports that a requested membership change or leadership transfer has started. {@link Status} shows whether it
+     * completes.
      *
      * @param request id of the request
      */
     record Began(long request) implements Effect {}
 
     /**
-     * Reports that a requested operation has not started and will not start.
+     * Reports that a requested membership change or leadership transfer has not started and will not start.
      *
      * @param request id of the request
      * @param refusal the reason

@@ -13,7 +13,10 @@ import java.util.List;
  * <p>The rule is enforced in this one class because a vote or acknowledgement sent before its fsync can lose data.
  */
 public final class Effects {
-    /** Bounds memory use while a disk hangs. The oldest message is dropped, which Raft tolerates. */
+    /**
+     * The maximum number of messages that wait for a write to become durable. It bounds memory use while a disk hangs.
+     * Beyond it the oldest message is dropped, which Raft tolerates.
+     */
     private static final int HELD_MAX = 1 << 14;
 
     private record Held(Message message, long sequence) {}
@@ -52,7 +55,7 @@ public final class Effects {
         return out.subList(halted ? 0 : before, out.size());
     }
 
-    /** Returns how many messages wait for storage. */
+    /** Returns the number of messages that are held back until a write becomes durable. */
     int held() {
         return held.size();
     }
@@ -101,8 +104,8 @@ public final class Effects {
     }
 
     /**
-     * Releases the messages that waited for this write. Acknowledgements are cumulative, so only the newest is sent:
-     * one per fsync rather than one per entry.
+     * Records that the writes up to {@code sequence} are durable, and sends the messages that waited for them.
+     * Acknowledgements are cumulative, so only the newest is sent: one per fsync rather than one per entry.
      */
     void persisted(long sequence, long durableIndex) {
         if (sequence <= persisted) {
@@ -136,7 +139,7 @@ public final class Effects {
         }
     }
 
-    /** Drops the held messages, which a change of term has made obsolete. */
+    /** Drops the messages that wait for a write to become durable. Called when a change of term makes them obsolete. */
     void forgetHeld() {
         held.clear();
     }

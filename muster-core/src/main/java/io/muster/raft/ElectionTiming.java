@@ -16,7 +16,10 @@ package io.muster.raft;
  */
 public record ElectionTiming(
         int heartbeatTicks, int electionTicks, int jitterTicks, int patience, int bindingTicks, int leaseTicks) {
-    /** Checks the relations between the values. */
+    /**
+     * Checks that the election timeout exceeds the heartbeat interval, that a lease ends before voters may vote again,
+     * and that no value is negative.
+     */
     public ElectionTiming {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
             throw new IllegalArgumentException(
@@ -32,7 +35,10 @@ public record ElectionTiming(
 
     /** Heartbeat intervals without a message after which a node counts as silent, even if it is connected. */
     private static final int SILENT_HEARTBEATS = 3;
-    /** Maximum length of a quiescent period in heartbeat intervals. Limits the effect of a lost notification. */
+    /**
+     * The maximum time for which an idle group goes without heartbeats, in heartbeat intervals. It bounds the delay if
+     * the notification that should have woken the group is lost.
+     */
     private static final int QUIESCENT_HEARTBEATS = 200;
 
     /** Returns the number of ticks without a message after which the driver reports a node as silent. */
@@ -40,7 +46,7 @@ public record ElectionTiming(
         return SILENT_HEARTBEATS * heartbeatTicks;
     }
 
-    /** Returns the maximum number of ticks for which a leader stays quiescent. */
+    /** Returns the maximum number of ticks for which the leader of an idle group sends no heartbeats. */
     int quiescentTicks() {
         return QUIESCENT_HEARTBEATS * heartbeatTicks;
     }

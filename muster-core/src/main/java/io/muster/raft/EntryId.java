@@ -10,7 +10,7 @@ public record EntryId(long index, long term) {
     /** The id before the first entry. */
     public static final EntryId ZERO = new EntryId(0, 0);
 
-    /** Checks that both numbers are not negative. */
+    /** Checks that neither the index nor the term is negative. */
     public EntryId {
         if (index < 0 || term < 0) {
             throw new IllegalArgumentException("negative entry id: index=" + index + " term=" + term);

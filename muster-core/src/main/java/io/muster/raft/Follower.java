@@ -214,7 +214,10 @@ final class Follower implements RoleState {
         return this;
     }
 
-    /** Returns whether this replica is fully caught up and its node would detect a failure of the leader's node. */
+    /**
+     * Returns whether this follower may agree that the leader stops its heartbeats. The follower must be fully caught
+     * up. Its node must also be in contact with the leader's node, so that it would detect a failure of that node.
+     */
     private boolean mayQuiesce(Message.Heartbeat message) {
         long last = state.log.lastIndex();
         return message.sent() == last
@@ -225,7 +228,8 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Ends quiescence and asks the leader for heartbeats. {@code heard} is the tick of the last contact with its node.
+     * Ends an idle period without heartbeats: restarts the election timer and asks the leader to send heartbeats again.
+     * {@code heard} is the tick of the last contact with the leader's node.
      */
     private void wake(long heard) {
         state.quiescentUntil = ReplicaState.NEVER;

@@ -28,7 +28,10 @@ public sealed interface Input {
      * @param lease whether the read may be served from a lease; if so, the leader starts to maintain one
      */
     record ReadAsked(long read, boolean lease) implements Input {
-        /** Creates a read that requires a confirmation round. */
+        /**
+         * Creates a read that does not use a lease, so the leader must confirm its leadership with a round of
+         * heartbeats.
+         */
         public ReadAsked(long read) {
             this(read, false);
         }
@@ -97,8 +100,8 @@ public sealed interface Input {
 
     /**
      * Reports that a peer's node has sent nothing for {@link ElectionTiming#silentTicks}, or is sending again. All
-     * peers are initially silent. A quiescent group relies on this input instead of heartbeats, and a group never
-     * quiesces without it.
+     * peers are initially silent. An idle group that has stopped its heartbeats detects failures through this input. If
+     * the driver never supplies this input, the group never stops its heartbeats.
      *
      * @param peer node key
      * @param silent whether it is silent now
@@ -107,7 +110,7 @@ public sealed interface Input {
 
     /**
      * Reports that this node's process or machine was paused for an election timeout. Another leader may have been
-     * elected meanwhile, which a quiescent leader would not otherwise notice.
+     * elected meanwhile. A leader that has stopped the heartbeats of its idle group would not otherwise notice that.
      *
      * @param since tick of the last loop iteration before the pause
      */

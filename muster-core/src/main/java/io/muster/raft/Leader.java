@@ -60,7 +60,10 @@ final class Leader implements RoleState {
         return Role.LEADER;
     }
 
-    /** Returns the index up to which the log may be compacted, at most {@code base}. */
+    /**
+     * Returns the index up to which the log may be compacted. This is {@code base}, or less if a follower that is
+     * catching up from a snapshot still needs earlier entries.
+     */
     long compactionLimit(long base) {
         return replication.compactionLimit(base);
     }
@@ -73,7 +76,7 @@ final class Leader implements RoleState {
         return uncommittedBytes;
     }
 
-    /** Returns the node key of the transfer target, or 0 if there is none. */
+    /** Returns the node key of the voter to which leadership is being transferred, or 0 if there is none. */
     long successor() {
         return transfer.target();
     }
@@ -239,7 +242,7 @@ final class Leader implements RoleState {
         return advance();
     }
 
-    /** Advances the commit index and any transfer after a member's durable index has grown. */
+    /** Advances the commit index, and any leadership transfer in progress, after a member has stored more entries. */
     private RoleState advance() {
         if (state.commit() < state.log.lastIndex()) {
             maybeCommit();

@@ -30,7 +30,10 @@ final class LeaderLease {
         demandTicks = timing.electionTicks();
     }
 
-    /** Records a lease read. For one election timeout, heartbeats then ask voters to withhold their votes. */
+    /**
+     * Records that a read has asked for a lease. For the next election timeout, heartbeats ask the voters to withhold
+     * their votes, which establishes and renews the lease.
+     */
     void want(long now) {
         wantedUntil = now + demandTicks;
     }
@@ -63,15 +66,16 @@ final class LeaderLease {
         return end;
     }
 
-    /** Discards the lease when the voters change, because the new voters have promised nothing. */
+    /** Discards the lease when the voters change, because the new voters have not promised to withhold their votes. */
     void restart() {
         unconfirmed.clear();
         end = ReplicaState.NEVER;
     }
 
     /**
-     * Disables leases for the rest of this term. Must be called before a transfer message is sent: voters ignore their
-     * promise during a transfer, and the message may arrive even after the transfer has timed out.
+     * Disables leases for the rest of this term. Must be called before the leader tells another voter to take over.
+     * Voters elect that successor even if they have promised to withhold their votes. The message may also arrive after
+     * the transfer has timed out, so no later lease of this term is safe.
      */
     void giveUp() {
         givenUp = true;

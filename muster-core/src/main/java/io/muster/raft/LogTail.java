@@ -67,7 +67,10 @@ final class LogTail {
         terms.truncateFrom(from);
     }
 
-    /** Moves the base of the log; see {@link TermRuns#startAt}. */
+    /**
+     * Discards the entries up to and including {@code base}. If the log does not contain that entry, discards all
+     * entries; see {@link TermRuns#startAt}.
+     */
     void startAt(EntryId base) {
         boolean all = !terms.holds(base);
         while (size > 0 && (all || firstInMemory() <= base.index())) {

@@ -59,7 +59,10 @@ public final class Membership {
      * @param about member metadata, opaque to the core
      */
     public record Member(long key, Standing standing, boolean outgoing, Payload about) {
-        /** Checks key and size. */
+        /**
+         * Checks that the key is not 0, that the metadata fits {@link Membership#ABOUT_MAX}, and that a member being
+         * removed is an outgoing voter.
+         */
         public Member {
             if (key == 0 || about.size() > ABOUT_MAX || (standing == Standing.GONE && !outgoing)) {
                 throw new IllegalArgumentException("invalid member " + key + " " + standing + " with " + about);

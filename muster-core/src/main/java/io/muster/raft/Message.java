@@ -46,7 +46,7 @@ public sealed interface Message {
     record Append(
             int group, long from, long to, long term, long request, EntryId prev, long commit, List<Entry> entries)
             implements Message {
-        /** Copies the list. */
+        /** Makes an immutable copy of {@code entries}. */
         public Append {
             entries = List.copyOf(entries);
         }
@@ -102,7 +102,7 @@ public sealed interface Message {
      * @param sent last index that the leader has sent to this follower
      * @param binding whether the receiver must withhold its vote for a fixed time, because the leader bases a lease on
      *     it
-     * @param resting whether the leader proposes to quiesce the group
+     * @param resting whether the leader proposes to stop heartbeats while the group is idle
      */
     record Heartbeat(
             int group,
@@ -120,7 +120,7 @@ public sealed interface Message {
          */
         public static final long NO_ROUND = 0;
 
-        /** Creates a heartbeat that is not binding and does not propose to quiesce. */
+        /** Creates an ordinary heartbeat, which neither supports a leader lease nor proposes to stop heartbeats. */
         public Heartbeat(int group, long from, long to, long term, long round, long commit, long sent) {
             this(group, from, to, term, round, commit, sent, false, false);
         }
@@ -134,12 +134,12 @@ public sealed interface Message {
      * @param sent copied from the heartbeat
      * @param verified highest index that the follower has received and found equal to the leader's log, durable or not;
      *     a value below {@code sent} tells the leader that a message was lost
-     * @param resting whether the follower agrees to quiesce
+     * @param resting whether the follower agrees that heartbeats stop while the group is idle
      */
     record HeartbeatReply(
             int group, long from, long to, long term, long round, long sent, long verified, boolean resting)
             implements Message {
-        /** Creates the reply of a follower that does not quiesce. */
+        /** Creates the reply of a follower that expects further heartbeats. */
         public HeartbeatReply(int group, long from, long to, long term, long round, long sent, long verified) {
             this(group, from, to, term, round, sent, verified, false);
         }
@@ -170,7 +170,10 @@ public sealed interface Message {
      * @param lease whether the leader may answer from its lease instead of running a confirmation round
      */
     record ReadIndex(int group, long from, long to, long term, long read, boolean lease) implements Message {
-        /** Creates a request that requires a confirmation round. */
+        /**
+         * Creates a request that does not use a lease, so the leader must confirm its leadership with a round of
+         * heartbeats.
+         */
         public ReadIndex(int group, long from, long to, long term, long read) {
             this(group, from, to, term, read, false);
         }

@@ -20,16 +20,18 @@ final class Progress {
     private long next;
     private boolean probing = true;
     private boolean probeSent;
-    // The id of the newest request when {@code match} was last confirmed. If the follower rejects a later request at or
-    // below {@code match}, it has lost entries.
+    // The id of the leader's newest append request at the time when the follower last confirmed its match index. If the
+    // follower rejects a later request at or below that index, it has lost entries.
     private long confirmedAt;
-    // Id of the newest request when the follower was last found to have lost entries.
+    // The id of the leader's newest append request at the time when the follower was last found to have lost entries.
+    // Acknowledgements of requests up to this id may predate the loss.
     private long lostAt;
     // The match index at the time of the latest heartbeat reply.
     private long matchAtBeat = -1;
-    // Last index of the first snapshot offered, or 0 once the follower has caught up.
+    // The last index of the first snapshot offered to the lagging follower, or 0 once it has caught up. The leader
+    // defers the compaction of later entries.
     private long offered;
-    // Number of snapshots for which compaction was deferred since the follower's lag last shrank.
+    // How many local snapshots have left entries in the log for this follower since its lag last shrank.
     private int deferrals;
     // The follower's smallest lag so far, in entries.
     private long smallestLag = Long.MAX_VALUE;
@@ -39,7 +41,7 @@ final class Progress {
     long contact;
     /** The highest heartbeat round that the follower has answered. */
     long ackedRound;
-    /** The round in which the follower agreed to quiesce, or 0. */
+    /** The heartbeat round in which the follower agreed that heartbeats stop while the group is idle, or 0. */
     long quiescedRound;
 
     Progress(long peer, ReplicationLimits limits, long next, long now) {
@@ -86,7 +88,9 @@ final class Progress {
         }
     }
 
-    /** Records a snapshot offer. The follower will need the entries after the index. */
+    /**
+     * Records that the follower was offered a snapshot that ends at {@code index}, so it will need the later entries.
+     */
     void offered(long index) {
         if (offered == 0) {
             offered = index;
@@ -94,9 +98,10 @@ final class Progress {
     }
 
     /**
-     * Returns the index up to which this follower allows compaction, at most {@code base}. Under load, a follower that
-     * fetches a snapshot would otherwise always find the following entries compacted. To bound the log, entries are no
-     * longer kept once its lag has not shrunk for {@link #DEFERRALS_MAX} snapshots.
+     * Returns the index up to which the leader may compact its log. This is {@code base}, or less if this follower is
+     * catching up from a snapshot and still needs earlier entries. Without this limit, a busy leader would compact
+     * those entries during each download, and the follower would never catch up. To bound the log, the limit is lifted
+     * once the follower's lag has not shrunk for {@link #DEFERRALS_MAX} snapshots.
      */
     long compactionLimit(long base) {
         long from = Math.max(match, offered);
@@ -144,7 +149,11 @@ final class Progress {
         check();
     }
 
-    /** Returns whether a rejection is current: above the match index and, while probing, for the latest probe. */
+    /**
+     * Returns whether a rejected append should make the leader back up, rather than being ignored as stale. {@code
+     * prevIndex} must be above the match index. While the leader probes for the last matching entry, it must also be
+     * the index of the latest probe.
+     */
     boolean rejectionCounts(long prevIndex) {
         return prevIndex > match && (!probing || prevIndex == next - 1);
     }
@@ -162,7 +171,10 @@ final class Progress {
         return request != 0 && request <= lostAt;
     }
 
-    /** Discards the follower's acknowledgements. {@code requests} is the id of the newest request sent. */
+    /**
+     * Resets the match index because the follower has lost entries that it had acknowledged. {@code requests} is the id
+     * of the newest append request sent so far.
+     */
     void lost(long requests) {
         lostAt = requests;
         match = 0;
@@ -180,7 +192,10 @@ final class Progress {
         check();
     }
 
-    /** Allows another probe, because the last one may have been lost. */
+    /**
+     * Allows the leader to repeat the append with which it looks for the last matching entry, because that message may
+     * have been lost.
+     */
     void retryProbe() {
         probeSent = false;
     }

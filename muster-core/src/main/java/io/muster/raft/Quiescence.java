@@ -14,10 +14,11 @@ final class Quiescence {
     private final ReplicaState state;
     private final Replication replication;
     private long busyAt;
-    // First of the consecutive rounds that proposed to quiesce, or 0 if the last round did not.
+    // The first of the consecutive heartbeat rounds that proposed to stop heartbeats, or 0 if the last round did not.
     private long firstProposalRound;
     private boolean quiescent;
-    // Whether the last round proposed to quiesce. A follower may have done so even if its reply was lost.
+    // Whether the last heartbeat round proposed to stop heartbeats. If so, a follower may have stopped expecting them
+    // even though its reply never arrived.
     private boolean proposed;
 
     Quiescence(ReplicaState state, Replication replication) {
@@ -26,22 +27,31 @@ final class Quiescence {
         this.busyAt = state.now();
     }
 
-    /** Returns whether this tick can be skipped. Pending writes must still be checked for a timeout. */
+    /**
+     * Returns whether heartbeats are still suspended and the leader has nothing to do in this tick. Returns false while
+     * a storage write is pending, because the leader must notice if its disk hangs.
+     */
     boolean lasts() {
         return quiescent && state.isQuiescent() && state.durability.unreported() == 0;
     }
 
-    /** Returns the first tick at which quiescence may end without an input. */
+    /** Returns the tick at which a leader that has suspended its heartbeats must run again, even without an input. */
     long due() {
         return state.durability.unreported() == 0 ? state.quiescentUntil : state.now();
     }
 
-    /** Ends quiescence, if any. Quiescent followers count as heard until now, since their nodes were in contact. */
+    /**
+     * Resumes heartbeats if they were suspended. Followers that agreed to the suspension count as heard just now,
+     * because their nodes stayed in contact.
+     */
     void end() {
         end(state.now());
     }
 
-    /** Ends quiescence, counting quiescent followers as last heard at the given tick. */
+    /**
+     * Resumes heartbeats if they were suspended. Followers that agreed to the suspension count as last heard at the
+     * tick {@code heard}.
+     */
     void end(long heard) {
         if (quiescent) {
             quiescent = false;
@@ -62,7 +72,7 @@ final class Quiescence {
         busyAt = state.now();
     }
 
-    /** Records the start of a heartbeat round and returns whether it proposes to quiesce. */
+    /** Records the start of a heartbeat round, and returns whether the round should propose to suspend heartbeats. */
     boolean begins(long round, boolean idle) {
         boolean proposes = idle && state.now() - busyAt >= state.idleTicks() && allCaughtUp();
         firstProposalRound = !proposes ? 0 : firstProposalRound == 0 ? round : firstProposalRound;
@@ -102,8 +112,8 @@ final class Quiescence {
     }
 
     /**
-     * Wakes the followers with an unsolicited heartbeat reply when leadership ends. Otherwise they would stay quiescent
-     * because this node is still up.
+     * Tells the followers that this leader has stepped down, if they may have stopped expecting its heartbeats. The
+     * signal is an unsolicited heartbeat reply. Without it they would not campaign, because this node is still up.
      */
     void leave() {
         if (proposed) {

@@ -35,9 +35,10 @@ final class Reconfiguration {
     }
 
     /**
-     * Returns the index that a new voter must have reached. This is the commit index of an election timeout ago, since
-     * under load no follower has every entry (Raft thesis, section 4.2.1). It is at least the index of the newest
-     * configuration, because acknowledgements from before a demotion may refer to a lost disk.
+     * Returns the log index that a node must hold before it may become a voter. This is the commit index of an election
+     * timeout ago, since under load no follower has every entry (Raft thesis, section 4.2.1). It is at least the index
+     * of the newest configuration. A node that was demoted after losing its disk therefore cannot qualify with
+     * acknowledgements from before the loss.
      */
     private long needed() {
         return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(olderCommit, state.leaderCommit)));

@@ -335,8 +335,8 @@ public final class Replica {
     }
 
     /**
-     * Returns the entry of the newest configuration, the last entry of the snapshot that contains it, or {@link
-     * EntryId#ZERO}.
+     * Returns the id of the log entry that holds the newest configuration. If the configuration came from a snapshot,
+     * returns the id of the snapshot's last entry. If it came from neither, returns {@link EntryId#ZERO}.
      */
     public EntryId configuration() {
         return state.configurations.latestEntry();

@@ -44,20 +44,26 @@ final class ReplicaState {
     long leader;
     /** Tick of the last message of the leader, {@link #NEVER} if none. */
     long leaderContact = NEVER;
-    /** The tick until which the group is quiescent; see {@link Quiescence}. */
+    /** The tick until which the idle group goes without heartbeats; see {@link Quiescence}. */
     long quiescentUntil = NEVER;
-    /** No vote is granted before this tick, in any term, because a leader's lease depends on it. */
+    /**
+     * The tick before which this replica grants no vote in any term, because a leader's lease relies on that promise.
+     */
     private long withheldUntil = NEVER;
     /** The highest commit index announced by the leader of this term. */
     long leaderCommit;
     /** Highest commit index announced by any leader since this replica started. */
     long heardCommit;
-    /** Whether this node's id refers to a different data directory; see {@link Input.Disowned}. */
+    /**
+     * Whether the newest configuration records another data directory for this node's id, for example after a loss of
+     * data. Such a replica must not campaign; see {@link Input.Disowned}.
+     */
     boolean disowned;
     /** Number of upcoming election rounds that use a short timeout because the leader appears to be down. */
     int eagerRounds;
     /**
-     * On a witness: whether a candidate with a less complete log has requested a vote since the last leader contact.
+     * Whether a candidate with a less complete log has requested a vote since the last leader contact. A witness, which
+     * is a voter without a state machine, campaigns only if this is true.
      */
     boolean needed;
 
@@ -91,7 +97,10 @@ final class ReplicaState {
                 () -> "the log starts after " + log.base() + ", but the newest snapshot ends at " + covered.index());
     }
 
-    /** Binds this replica to one buffer, because the messages held there depend on this replica's writes. */
+    /**
+     * Sets the buffer that receives this replica's effects. Every call must pass the same buffer, because it holds back
+     * messages until this replica's earlier writes are durable.
+     */
     void bind(Effects buffer) {
         if (bound && buffer != effects) {
             throw new IllegalArgumentException("every step of a replica must use the same Effects instance");
@@ -115,9 +124,9 @@ final class ReplicaState {
     }
 
     /**
-     * Returns whether this replica may campaign. An outgoing voter may until it knows that its removal is committed,
-     * because it may be the only electable node (Raft thesis, section 4.2.2). A witness may only when another candidate
-     * needs entries from its log.
+     * Returns whether this replica may campaign. A voter that is being removed may campaign until it knows that its
+     * removal is committed, because it may be the only electable node (Raft thesis, section 4.2.2). A witness, which
+     * has no state machine, may campaign only when another candidate lacks entries of its log.
      */
     boolean mayCampaign() {
         boolean wants = config.witness() ? needed : config.timing().patience() > 0;
@@ -208,7 +217,10 @@ final class ReplicaState {
         commitSavedAt = now;
     }
 
-    /** Completes recovery. A crash may have left a fetched snapshot that the log does not reflect yet. */
+    /**
+     * Completes recovery after a start. If a crash interrupted the installation of a snapshot from another node, resets
+     * the log to start after that snapshot. Also saves a term that was learned from the snapshot.
+     */
     void begin() {
         if (snapshot != null && snapshotIndex() > log.base().index() && !log.holds(snapshot.last())) {
             startLogAt(snapshot.last());
@@ -250,7 +262,10 @@ final class ReplicaState {
         }
     }
 
-    /** Records a fetched snapshot without installing it. It has replaced the older ones, so it is the one to offer. */
+    /**
+     * Records a snapshot that was downloaded but need not be installed, if it is newer and matches the log. Storage has
+     * replaced the older snapshots with it, so it is the one to offer to followers.
+     */
     void hold(SnapshotMark fetched) {
         if (fetched.last().index() > snapshotIndex() && log.holds(fetched.last())) {
             snapshot = fetched;
@@ -357,7 +372,7 @@ final class ReplicaState {
                 && (isQuiescent() || now - leaderContact < config.timing().electionTicks());
     }
 
-    /** Returns whether this replica is quiescent. */
+    /** Returns whether heartbeats are suspended because the group is idle. */
     boolean isQuiescent() {
         return now < quiescentUntil;
     }
@@ -367,7 +382,10 @@ final class ReplicaState {
         return unreachable.contains(peer) || !heardPeers.contains(peer);
     }
 
-    /** Withholds all votes, including its own, while a lease may depend on them. A sole voter need not. */
+    /**
+     * Starts a period in which this replica votes for no candidate, not even itself, because a leader's lease may rely
+     * on that. Does nothing if this replica is the only voter.
+     */
     void withholdVotes() {
         if (!isSoleVoter()) {
             withheldUntil = now + config.timing().bindingTicks();
@@ -389,8 +407,8 @@ final class ReplicaState {
     }
 
     /**
-     * Returns the number of idle ticks after which the group quiesces. It is lower on a node with many groups, whose
-     * heartbeats would overload it.
+     * Returns the number of idle ticks after which the leader proposes to suspend heartbeats. The number is lower on a
+     * node with many groups, because their heartbeats would overload the node.
      */
     int idleTicks() {
         return spreadTicks > 0
@@ -405,8 +423,9 @@ final class ReplicaState {
     }
 
     /**
-     * Returns the delay before campaigning when there is known to be no leader. All voters compute the same order,
-     * which differs per group. This avoids split votes when thousands of groups lose their leader at once.
+     * Returns the delay before campaigning when there is known to be no leader. The voters campaign one after another,
+     * in an order that they all compute alike and that differs per group. This avoids split votes when thousands of
+     * groups lose their leader at once.
      */
     int campaignDelayTicks() {
         int beat = config.timing().heartbeatTicks();

@@ -182,9 +182,10 @@ final class Replication {
     }
 
     /**
-     * Sends an empty append, bypassing the window, to ask whether the logs agree up to an index. Without it, a lost
-     * acknowledgement could block a full window forever. If the index is compacted, the base is used instead; a
-     * follower that rejects it is offered a snapshot.
+     * Sends an empty append to ask whether the follower's log matches up to {@code wanted}. The append ignores flow
+     * control, because a lost acknowledgement could otherwise leave the window full forever. If that entry is
+     * compacted, the append names the last compacted entry instead, and a follower that rejects it is offered a
+     * snapshot.
      */
     private void askAgain(Progress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());

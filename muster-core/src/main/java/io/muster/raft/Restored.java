@@ -18,7 +18,10 @@ public record Restored(
         TermRuns terms,
         List<Entry> configs,
         @Nullable SnapshotMark snapshot) {
-    /** Copies the list; checks that commit hint and configurations lie inside the log. */
+    /**
+     * Makes an immutable copy of {@code configs}, and checks that the saved commit index and the configuration entries
+     * lie inside the log.
+     */
     public Restored {
         configs = List.copyOf(configs);
         if (hardState.commit() > terms.lastIndex()) {

@@ -55,15 +55,18 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** Called when a connection to a peer is established. */
     RoleState onReachable(long peer);
 
-    /** Handles {@link Input.PeerSilent}. */
+    /** Called when a peer's node stops sending or starts sending again; see {@link Input.PeerSilent}. */
     void onSilent(long peer, boolean silent);
 
-    /** Handles a pause of this node since the given tick. Only a quiescent group must react; others time out. */
+    /**
+     * Called when this node resumes from a pause that began at the given tick. Only an idle group that has suspended
+     * its heartbeats needs to react. In other groups the usual timeouts expire.
+     */
     default RoleState onPaused(long since) {
         return this;
     }
 
-    /** Handles a vote request that arrives while the group is quiescent. */
+    /** Called when the node {@code by} requests a vote while heartbeats are suspended because the group is idle. */
     void onVoteWhileQuiescent(long by);
 
     /** Answers all pending requests when this role ends. */

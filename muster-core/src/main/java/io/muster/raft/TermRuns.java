@@ -35,7 +35,7 @@ public final class TermRuns {
     /**
      * Returns the entry after which the log starts.
      *
-     * @return {@link EntryId#ZERO} if the log has never been compacted
+     * @return the last compacted entry, or {@link EntryId#ZERO} if the log has never been compacted
      */
     public EntryId base() {
         return new EntryId(starts[0], terms[0]);
@@ -44,7 +44,7 @@ public final class TermRuns {
     /**
      * Returns the last index of the log.
      *
-     * @return index of the base if the log is empty
+     * @return the last index, which is that of the last compacted entry if the log is empty
      */
     public long lastIndex() {
         return lastIndex;
@@ -53,7 +53,7 @@ public final class TermRuns {
     /**
      * Returns the id of the last entry of the log.
      *
-     * @return the base if the log is empty
+     * @return the last entry, which is the last compacted entry if the log is empty
      */
     public EntryId last() {
         return new EntryId(lastIndex, terms[count - 1]);
@@ -115,7 +115,7 @@ public final class TermRuns {
      * Returns whether the log contains an entry with this index and term. Only then does {@link #startAt} keep the
      * entries after it, because they belong to the same history.
      *
-     * @param base the new base
+     * @param base the id of the entry to look for
      * @return false if {@code startAt} would discard all entries
      */
     public boolean holds(EntryId base) {
@@ -123,10 +123,10 @@ public final class TermRuns {
     }
 
     /**
-     * Moves the base of the log and removes all entries up to it. Later entries are kept if the log {@linkplain #holds
-     * holds} the new base. Otherwise the log has diverged and becomes empty, with the base as its last entry.
+     * Removes all entries up to and including {@code base}. Later entries are kept if the log {@linkplain #holds
+     * contains} that entry. Otherwise the log has diverged and becomes empty, with {@code base} as its last entry.
      *
-     * @param base the new base, not before the present one
+     * @param base the last entry to compact, not before the last one compacted so far
      */
     public void startAt(EntryId base) {
         Invariant.check(

@@ -28,7 +28,7 @@ public sealed interface Write extends Effect {
      * @param entries one or more consecutive entries
      */
     record Append(int group, long sequence, List<Entry> entries) implements Write {
-        /** Copies the list. */
+        /** Makes an immutable copy of {@code entries}. */
         public Append {
             entries = List.copyOf(entries);
         }

@@ -30,7 +30,7 @@ class EffectsTest {
 
     @Test
     @Tag("L7")
-    void aHungDiskBoundsHeldMessagesAndKeepsTheNewest() {
+    void messagesWaitingForAHungDiskAreLimitedInNumberAndTheNewestIsKept() {
         write();
         effects.take();
         for (long request = 1; request <= 100_000; request++) {

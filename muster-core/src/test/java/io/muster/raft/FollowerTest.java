@@ -56,7 +56,7 @@ class FollowerTest {
     }
 
     @Test
-    void aRejectionHintSkipsTermsThatTheLeaderCannotHave() {
+    void rejectingAnAppendReportsTheLastEntryWhoseTermCouldMatchTheLeadersLog() {
         Probe follower = new Probe(1, Probe.log(4, 0, 1, 1, 2, 2, 2), 1, 2, 3);
         Message.AppendReply reply = messages(
                         follower.receive(append(4, new EntryId(5, 1), 0)), Message.AppendReply.class)
@@ -93,7 +93,7 @@ class FollowerTest {
 
     /** A rejoining node must not elect itself after a restart either, before it has heard from a leader. */
     @Test
-    void aSoleVoterWithReplacedDataDoesNotLead() {
+    void aSoleVoterDoesNotLeadWhileItsIdBelongsToAnotherDataDirectory() {
         Probe alone = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);
         alone.step(new Input.Disowned(true));
         alone.tick(10_000);

@@ -242,7 +242,7 @@ class LeaderTest {
     }
 
     @Test
-    void probesAReconnectedPeerAtItsPreviousIndex() {
+    void replicationToAReconnectedPeerDoesNotRestartFromTheFirstEntry() {
         // found by the simulator: it went back to index 1 and sent the whole log
         Probe leader = new Probe(1, Probe.log(1, 0, 1, 1, 1, 1), 1, 2, 3).lead(2);
         leader.step(new Input.PeerUnreachable(3));
@@ -312,7 +312,7 @@ class LeaderTest {
     }
 
     @Test
-    void refusesRequestsBeyondItsLimits() {
+    void refusesProposalsThatExceedTheEntrySizeOrUncommittedBytesLimit() {
         ReplicationLimits small = new ReplicationLimits(1 << 20, 8, 8 << 20, 100, 1 << 20, 1 << 20, 50, 10);
         Probe leader = new Probe(1, Restored.empty(), small, 1, 2, 3).lead(2);
         List<Effect> effects = leader.step(propose(1, 2, 3, 4));
@@ -390,7 +390,7 @@ class LeaderTest {
     }
 
     @Test
-    void anAcknowledgementFromBeforeALossCommitsNothing() {
+    void anAcknowledgementSentBeforeAFollowerLostItsLogCommitsNothing() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         Message.Append first = toSecond(leader.step(propose(100)));

@@ -49,7 +49,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLateReplyGrantsNoLease() {
+    void aHeartbeatReplyThatTakesAWholeLeaseDurationGrantsNoLease() {
         lease(LEASE);
         assertNull(leader.replica.lease());
     }
@@ -66,7 +66,7 @@ class LeaseTest {
     }
 
     @Test
-    void aReplyToAnOrdinaryHeartbeatGrantsNoLease() {
+    void aReplyToAHeartbeatThatRequestedNoLeaseGrantsNone() {
         leader.step(new Input.ReadAsked(5, true));
         leader.tick(TIMING.electionTicks() / 2);
         leader.receive(leader.ack(2, 1));

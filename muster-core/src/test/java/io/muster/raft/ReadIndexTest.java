@@ -62,7 +62,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void aFollowerDoesNotTrustALeaderOfAnEarlierTerm() {
+    void aFollowerServesNoReadWithAReadIndexFromAnEarlierTerm() {
         // RD5: tikv issue 6340
         Probe follower = new Probe(1, Probe.log(4, 0), 1, 2, 3);
         List<Effect> effects = follower.receive(new Message.ReadIndexReply(GROUP, 2, 1, 3, 6, true, 17));

@@ -98,7 +98,7 @@ class SnapshotTest {
 
     /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
-    void anOverdueFollowerIsProbedAtTheLastCompactedIndex() {
+    void aFollowerWhoseUnacknowledgedEntriesWereCompactedIsProbedAtTheSnapshotIndex() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 1));
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
@@ -119,7 +119,7 @@ class SnapshotTest {
 
     /** The entries directly followed the base of the log when the fetch was issued. */
     @Test
-    void entriesCompactedDuringAFetchAreNotSent() {
+    void aSnapshotIsOfferedIfEntriesAreCompactedWhileBeingReadForAFollower() {
         Probe leader = new Probe(1, Probe.log(1, 0, 1, 1, 1), 1, 2, 3).lead(2);
         leader.receive(leader.ack(2, 4));
         Message.AppendReply lacks = new Message.AppendReply(GROUP, 3, 1, 2, 9, false, 3, EntryId.ZERO);
@@ -184,7 +184,7 @@ class SnapshotTest {
 
     /** Guards against: a candidate keeps campaigning after a snapshot has made it a learner. */
     @Test
-    void aCandidateThatInstallsASnapshotTakesItsRoleFromIt() {
+    void aCandidateBecomesALearnerAfterInstallingASnapshotInWhichItIsNoVoter() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         follower.tick(1000);

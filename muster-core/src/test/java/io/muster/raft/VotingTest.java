@@ -102,7 +102,7 @@ class VotingTest {
     }
 
     @Test
-    void aPreVoteOfAVoterInAnEarlierTermCounts() {
+    void aPreVoteGrantedByAVoterWithALowerTermCountsTowardsTheMajority() {
         Probe candidate = new Probe(1, Probe.log(8, 0), 1, 2, 3);
         Message.Vote asked = candidate.campaign();
         candidate.receive(new Message.VoteReply(GROUP, 2, 1, 3, true, asked.round(), true));

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Minimises the faults of a failed {@link MusterTest}, as {@link Minimiser} does for a randomized run. */
 final class FaultSearch {
     /**
-     * How much longer than the failed run a rerun may take, in virtual time. Without a limit it could wait forever for
-     * an omitted fault.
+     * The virtual time by which a rerun may outlast the failed test. A rerun omits some faults, so without a limit the
+     * test could wait forever for the effect of one of them.
      */
     private static final Duration OVERTIME = Duration.ofMinutes(2);
 

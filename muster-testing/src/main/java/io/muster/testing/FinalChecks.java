@@ -43,7 +43,10 @@ final class FinalChecks {
     private static final long CATCH_UP = 10 * TIMEOUT;
 
     private static final long STEP = 50_000;
-    /** Maximum open calls per caller and node: the current attempt, plus those abandoned during a pause. */
+    /**
+     * The maximum number of open calls that one client may have on one node. It allows for the current attempt and for
+     * earlier attempts that timed out while the node was paused.
+     */
     private static final long CALLS_MAX = 4;
 
     /** An upper bound on the size of a caller's command, in bytes. */
@@ -133,7 +136,10 @@ final class FinalChecks {
         }
     }
 
-    /** Waits for an answer, allowing extra time while the leader makes progress on its apply backlog. */
+    /**
+     * Waits until clients get answers again. The usual timeout starts only once the leader has applied the entries up
+     * to {@code backlog}; until then the leader must keep applying entries.
+     */
     private void awaitBehind(Goal answered, List<NodeView> nodes, long backlog) {
         long end = now() + CATCH_UP;
         while (!answered.reached() && appliedByLeader(nodes) < backlog) {

@@ -62,7 +62,10 @@ public final class Minimiser {
         return whole.failed().isEmpty() ? Optional.empty() : Optional.of(new Minimiser(whole, budget).search());
     }
 
-    /** Returns the minimised failure of a seed, or an error saying that it did not reproduce. */
+    /**
+     * Reduces the failing run of a seed and returns the failure of the smallest run found. If the seed passes when
+     * repeated, returns an error that reports the nondeterminism.
+     */
     static AssertionError smallest(long seed, SimFailure whole) {
         return minimise(Replay.whole(seed), Budget.DEFAULT)
                 .<AssertionError>map(Minimised::failure)
@@ -143,7 +146,9 @@ public final class Minimiser {
         }
     }
 
-    /** Shortens the fault phase if the failure occurs only after it. */
+    /**
+     * Tries to shorten the period in which faults are active. Does nothing if the run already fails within that period.
+     */
     private void earlierEnd() {
         long end = 1_000 * best.replay().faultMillis();
         if (best.micros() < end) {

@@ -56,7 +56,8 @@ public final class Sim implements AutoCloseable {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
-    // Whether close() runs the final comparison: needed without JUnit, unless an invariant has already failed.
+    // Whether close() must still replicate the last entries and compare the replicas. True for a cluster that was
+    // opened without JUnit, until an invariant fails.
     private boolean finishesAtClose;
 
     private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {

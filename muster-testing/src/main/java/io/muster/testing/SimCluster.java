@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     private static final long STEP_MILLIS = 5;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 120);
-    /** The key of each caller's first write, which scenarios do not use. */
+    /** The key that each new caller writes once before it is handed to the test. Scenarios do not use this key. */
     private static final int FIRST_KEY = 1_000_000;
 
     private final ClientOracle oracle = new ClientOracle();

@@ -32,7 +32,10 @@ public final class TestCommand {
         return packaged ? VERIFY + test.replace("-Dtest=", "-Dit.test=") + switches() : RUN + test;
     }
 
-    /** Returns the properties without which a long process test would be skipped. */
+    /**
+     * Returns the {@code -D} options of this JVM that enable long-running tests. A rerun without them would skip such a
+     * test.
+     */
     private static String switches() {
         return Stream.of("muster.blackbox.seconds", "muster.writes")
                 .filter(name -> System.getProperty(name) != null)

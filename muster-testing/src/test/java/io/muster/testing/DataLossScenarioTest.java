@@ -47,7 +47,7 @@ class DataLossScenarioTest {
 
     /** Guards against: the leader alternates between the node's old and new directory ids. */
     @Test
-    void aConnectionOfAnEarlierIncarnationDoesNotUndoReadmission() {
+    void aStaleConnectionFromBeforeAWipeDoesNotUndoTheNodesReadmission() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
@@ -68,7 +68,7 @@ class DataLossScenarioTest {
 
     /** Guards against: a later leader that never met the new incarnation records the old directory id. */
     @Test
-    void aLaterLeaderDoesNotRecordAnOutdatedDirectoryId() {
+    void aReadmittedNodeKeepsItsVoteUnderANewLeaderThatLastHeardItBeforeItsWipe() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);

@@ -83,7 +83,7 @@ class DdminTest {
     }
 
     @Test
-    void adoptsASmallerSubsetReportedByTheTest() {
+    void elementsThatAFailingRunNeverUsedAreLeftOutOfLaterTries() {
         List<List<Integer>> asked = new ArrayList<>();
         Ddmin.Found<Integer> found = Ddmin.search(
                 HUNDRED,

@@ -399,7 +399,7 @@ class DiskScenarioTest {
 
     /** Applies each damage separately to the same initial state. */
     @Test
-    void damageToDurableBatchesIsRefusedOrHarmless() {
+    void aNodeWithACorruptedLogEitherRefusesToStartOrRecoversAllItsEntries() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -23,7 +23,7 @@ class FullDisksScenarioTest {
     /** Guards against: the write reports a missing quorum instead of full disks. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aCallThatTimesOutDuringATransferReportsFullDisks(long seed) {
+    void writesTimingOutWhileLeadershipMovesBetweenFullNodesFailWithDiskFull(long seed) {
         SimCluster cluster = SimCluster.start(seed, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();
@@ -52,7 +52,7 @@ class FullDisksScenarioTest {
 
     /** Guards against: writes report a missing quorum instead of full disks. */
     @Test
-    void callsReportFullDisksWhenNoSpaceIsLeftForVotes() {
+    void aWriteFailsWithDiskFullWhenDisksAreTooFullToElectALeader() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();
@@ -77,7 +77,7 @@ class FullDisksScenarioTest {
 
     /** Guards against: a node that accepts no writes never notices the failure and waits for space forever. */
     @Test
-    void aDiskFailureAfterSpaceIsFreedStopsTheNode() {
+    void aFailedFsyncWhileRecoveringFromAFullDiskStopsTheNode() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES.withNodes(1));
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();

@@ -126,7 +126,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void anyPartOfAnUnsyncedBatchMayBeLost() {
+    void theClusterRecoversFromPowerLossesThatTearAnUnsyncedBatch() {
         for (int round = 0; round < 10; round++) {
             losePowerAt(Failpoint.FORCE_BATCH);
         }

@@ -61,7 +61,7 @@ class MembershipScenarioTest {
     }
 
     @Test
-    void readinessReportsOutgoingVotersDuringAChange() {
+    void theUnreadyReasonNamesTheOldVotersWhenTheyLackAQuorumInJointConsensus() {
         SimNode lost = beginAPromotion();
         lost.crash(SimDisk.Loss.NONE);
         cluster.run(5_000);
@@ -72,7 +72,7 @@ class MembershipScenarioTest {
 
     /** Guards against: a pending removal undoes a change that was just confirmed. */
     @Test
-    void promotingAVoterWaitsForItsPendingDemotion() {
+    void aNodePromotedWhileItsDemotionIsUncommittedEndsUpAsAVoter() {
         SimNode leader = cluster.leader();
         SimNode asked = cluster.otherThan(leader);
         SimNode third = cluster.otherThan(leader, asked);

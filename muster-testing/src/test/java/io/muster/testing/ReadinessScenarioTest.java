@@ -52,7 +52,7 @@ class ReadinessScenarioTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBusyNodeIsUnreadyTwoElectionTimeoutsAfterIsolation(boolean leads) {
+    void aNodeIsolatedRightAfterAWriteIsUnreadyWithinTwoElectionTimeouts(boolean leads) {
         SimNode alone = leads ? leader : behind;
         cluster.insist(caller.write(alone, 0), alone);
         assertTrue(ready(alone));
@@ -62,7 +62,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void aLaggingNodeIsUnreadyWhenANewTermBegins() {
+    void aLaggingNodeStaysUnreadyAcrossALeaderChangeUntilItCatchesUp() {
         leaveBehind();
         writeAndWait();
         SimNode next = cluster.otherThan(leader, behind);
@@ -85,7 +85,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void aLaggingNodeIsUnreadyIfItsGroupQuiescedBeforeThePause() {
+    void aNodePausedInAnIdleGroupIsUnreadyOnResumingUntilItHasTheWritesItMissed() {
         cluster.run(5_000);
         leaveBehind();
         behind.pause(60_000_000);
@@ -115,7 +115,7 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void aLaggingNodeIsUnreadyIfItsGroupQuiescedDuringThePause() {
+    void aNodePausedJustAsItsGroupGoesIdleIsUnreadyUntilItHasTheWritesItMissed() {
         pauseAsTheGroupQuiesces();
         cluster.drop(message -> message.to() == behind.key() && (behind.still() || message instanceof Message.Append));
         writeAndWait();
@@ -124,14 +124,14 @@ class ReadinessScenarioTest {
     }
 
     @Test
-    void aNodeThatMissedNothingIsSoonReady() {
+    void aPausedNodeThatMissedNoWritesIsReadyWithinASecondOfResuming() {
         pauseAsTheGroupQuiesces();
         behind.resume();
         cluster.await("it to be ready", 1_000, this::ready);
     }
 
     @Test
-    void aQuiescentNodeIsolatedDuringAPauseReportsNoQuorumAfterIt() {
+    void anIdleNodeThatIsIsolatedWhilePausedReportsNoQuorumOnResuming() {
         cluster.run(5_000);
         behind.pause(60_000_000);
         cluster.isolate(behind);

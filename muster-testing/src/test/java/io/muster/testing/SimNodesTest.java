@@ -312,7 +312,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aThousandWritersWaitForCapacity() {
+    void aThousandConcurrentWritesAllSucceedAlthoughTheyExceedTheQueueLimit() {
         try (SimNodes sim = cluster(1).property("muster.limits.queue", "512").start()) {
             MusterNode node = sim.node(sim.leader(GROUP));
             Recorder recorder = new Recorder();

@@ -46,7 +46,7 @@ class SnapshotDuringChangeTest {
     }
 
     @Test
-    void aSnapshotInstalledDuringAMembershipChangeHoldsTheMembersOfThatStage() {
+    void aSnapshotFromAnyStageOfAMembershipChangeInstallsTheMembersOfThatStage() {
         Map<Stage, Integer> seen = new EnumMap<>(Stage.class);
         for (long micros = 0; micros < LATEST_MICROS; micros += STEP_MICROS) {
             seen.merge(installedAfter(micros), 1, Integer::sum);

@@ -37,7 +37,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("O5")
-    void aLateReplyToAnEarlierIncarnationCompletesNoCall() {
+    void aReplyToAWriteForwardedBeforeARestartIsNotMistakenForThatOfANewWrite() {
         SimCluster cluster = SimCluster.start(41, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -129,7 +129,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void aGracefulStopCompletesAllCallsAndNeedsNoRepair() {
+    void aGracefulStopCompletesPendingWritesRefusesNewCallsAndKeepsTheData() {
         SimCluster cluster = SimCluster.start(44, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -45,12 +45,14 @@ public final class Electorate {
         return outgoing.size() > 0;
     }
 
-    /** Returns whether the node is a voter in either set. */
+    /** Returns whether the node is a voter, counting the outgoing voters during joint consensus. */
     public boolean contains(long key) {
         return voters.contains(key) || outgoing.contains(key);
     }
 
-    /** Returns the distinct keys of both sets in ascending order. */
+    /**
+     * Returns the distinct node keys of all voters in ascending order, including outgoing ones during joint consensus.
+     */
     public List<Long> keys() {
         if (!joint()) {
             return voters.keys();
@@ -60,14 +62,18 @@ public final class Electorate {
         return new ArrayList<>(keys);
     }
 
-    /** Returns whether the voters that match the predicate form a majority of each set. */
+    /**
+     * Returns whether the voters that match the predicate form a majority. During joint consensus they must form one
+     * among both the old and the new voters.
+     */
     public boolean decidedBy(LongPredicate agrees) {
         return missing(voters, agrees) <= 0 && (!joint() || missing(outgoing, agrees) <= 0);
     }
 
     /**
-     * Returns whether neither set has a majority without the voters that match the predicate. Both sets must be blocked
-     * because a node may know only one of them. Returns false if there are no voters.
+     * Returns whether no majority is possible without the voters that match the predicate. During joint consensus this
+     * must hold for both the old and the new voters, because a node may know only one of the two sets. Returns false if
+     * there are no voters.
      */
     public boolean blockedBy(LongPredicate refuses) {
         LongPredicate others = refuses.negate();
@@ -83,7 +89,10 @@ public final class Electorate {
         return missing;
     }
 
-    /** Returns the highest value that a majority of each set has reached, for commit and read confirmation. */
+    /**
+     * Returns the highest value, such as a match index or heartbeat round, that a majority of the voters has reached.
+     * During joint consensus, majorities of both the old and the new voters must have reached it.
+     */
     public long reached(LongUnaryOperator valueOf) {
         long now = reached(voters, valueOf);
         return joint() ? Math.min(now, reached(outgoing, valueOf)) : now;

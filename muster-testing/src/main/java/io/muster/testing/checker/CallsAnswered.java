@@ -10,7 +10,7 @@ public final class CallsAnswered implements Goal {
     private final long readsBefore;
 
     /**
-     * Creates a goal that counts only the calls that complete from now on.
+     * Creates a condition that holds once a further write and a further read have succeeded.
      *
      * @param writes supplies the number of acknowledged writes
      * @param reads supplies the number of answered reads, or any increasing number if there are no readers

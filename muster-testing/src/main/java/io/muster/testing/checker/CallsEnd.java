@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 public final class CallsEnd implements Goal {
     private final BooleanSupplier idle;
 
-    /** Creates the goal. {@code idle} reports whether all calls have completed. */
+    /** Creates a condition that holds once {@code idle} reports that all client calls have completed. */
     public CallsEnd(BooleanSupplier idle) {
         this.idle = idle;
     }

@@ -16,7 +16,7 @@ import java.util.Set;
 public abstract class Checker implements Invariant {
     Checker() {}
 
-    /** Called after a node has started with its recovered status and journal. */
+    /** Called after a node has started and recovered its state from disk. */
     public void started(NodeView node) {}
 
     /** Called before a replica handles an input. */
@@ -25,10 +25,13 @@ public abstract class Checker implements Invariant {
     /** Called before a replica handles a message. */
     public void receiving(NodeView node, Message message) {}
 
-    /** Called before a write is added to the node's journal. */
+    /** Called when a replica issues a storage write, before {@link NodeView#journal} records the write. */
     public void writing(NodeView node, Write write) {}
 
-    /** Called after a step, when its writes are in the journal but its messages are not sent yet. */
+    /**
+     * Called after a replica has handled an input. {@link NodeView#journal} already shows the resulting storage writes,
+     * but the resulting messages are not sent yet.
+     */
     public void stepped(NodeView node) {}
 
     /** Called after {@link #stepped} if the step issued writes. */
@@ -64,13 +67,16 @@ public abstract class Checker implements Invariant {
     /** Called when a node runs linearizable reads, with their read index and its applied index. */
     public void reading(NodeView node, long index, long applied) {}
 
-    /** Called when a read is served without a quorum round, based on a lease, an earlier round or its session. */
+    /**
+     * Called when a node serves a read without a new heartbeat round. The node relies instead on a lease, on an earlier
+     * round or on the index that the client's session has seen.
+     */
     public void known(NodeView node, Consistency level) {}
 
     /**
-     * Called for each working node after a period without calls or faults.
+     * Called after a period without calls or faults, for each node that is running and connected.
      *
-     * @param working keys of all working nodes
+     * @param working the keys of all nodes that are running and connected
      */
     public void resting(NodeView node, Set<Long> working) {}
 }

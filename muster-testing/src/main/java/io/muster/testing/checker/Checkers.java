@@ -142,7 +142,10 @@ public final class Checkers extends Checker {
         }
     }
 
-    /** Also calls {@link #receiving} if the input is a message. */
+    /**
+     * Notifies the checkers that a replica is about to handle an input. Also calls {@link #receiving} if the input is a
+     * message.
+     */
     @Override
     public void stepping(NodeView node, Input input) {
         Message message = input instanceof Input.Received received ? received.message() : null;

@@ -27,7 +27,8 @@ public final class CommittedLog {
     }
 
     /**
-     * Starts a new history after a restore or a forced new cluster.
+     * Replaces the committed log after disaster recovery, which rebuilds the cluster from a backup or from one node's
+     * data.
      *
      * @param recovered the log of the recovered node, all of which is committed
      * @param term the first term of the new cluster

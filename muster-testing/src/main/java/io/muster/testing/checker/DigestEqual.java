@@ -9,7 +9,7 @@ public final class DigestEqual extends Checker {
 
     private long[] digests = new long[256];
 
-    /** Creates the checker. */
+    /** Creates a checker that has seen no state machine digest yet. */
     public DigestEqual() {}
 
     @Override

@@ -10,7 +10,7 @@ public final class FewLeaders implements Invariant {
     private final int groups;
 
     /**
-     * Starts counting once every group has a leader.
+     * Creates a check on the number of further elections. Call this once every group has a leader.
      *
      * @param elected the number of leaders elected so far
      * @param groups number of groups

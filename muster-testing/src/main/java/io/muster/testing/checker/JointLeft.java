@@ -6,7 +6,10 @@ import java.util.List;
 public final class JointLeft implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /** Creates the goal, given the working nodes of each group. */
+    /**
+     * Creates a condition that holds once no group is in joint consensus. {@code groups} lists, for each Raft group,
+     * the nodes that are running and connected after the faults have ended.
+     */
     public JointLeft(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

@@ -30,13 +30,17 @@ public final class Journal {
     private HardState durableState = HardState.INITIAL;
     private final Deque<Change> pending = new ArrayDeque<>();
     private final Ledger committed;
-    // The durable log before its files were replaced. The node may have acknowledged these entries.
+    // The durable log as it was before the simulation wiped or rolled back the node's data directory. The node may have
+    // acknowledged these entries.
     private Ledger lost = new Ledger();
     // The hashes of durable entries that were later truncated or replaced by a snapshot.
     private final Set<Long> givenUp = new HashSet<>();
     private long cuts;
 
-    /** Creates an empty journal. The group's committed log supplies the entries that a snapshot covers. */
+    /**
+     * Creates an empty record of one replica's storage writes. When the replica installs a snapshot, the entries that
+     * it never received are filled in from {@code committed}, the log that its group has committed.
+     */
     public Journal(CommittedLog committed) {
         this(committed.log());
     }
@@ -70,7 +74,7 @@ public final class Journal {
         return durableState;
     }
 
-    /** Returns how often a suffix of the durable log was cut. */
+    /** Returns how often conflicting entries were truncated from the end of the durable log. */
     public long cuts() {
         return cuts;
     }
@@ -141,7 +145,10 @@ public final class Journal {
         }
     }
 
-    /** Returns whether this disk matched the other log up to the index before a leader overwrote those entries. */
+    /**
+     * Returns whether the node's durable log once matched {@code other} up to the index, before those entries were
+     * truncated or replaced by a snapshot.
+     */
     boolean gaveUp(Ledger other, long index) {
         return givenUp.contains(other.hashAt(index));
     }
@@ -154,14 +161,18 @@ public final class Journal {
     }
 
     /**
-     * Returns whether this disk matches another log up to an index, or did before its files were replaced. An
-     * acknowledgement may arrive after the replacement.
+     * Returns whether the node's durable log matches {@code other} up to the index, or did so before the data directory
+     * was wiped or rolled back. The earlier log counts because an acknowledgement of its entries may still be in
+     * flight.
      */
     boolean held(Ledger other, long index) {
         return durable.agrees(other, index) || lost.agrees(other, index);
     }
 
-    /** Records that the files of a stopped node were replaced by those that another journal describes. */
+    /**
+     * Takes over the log and hard state recorded in {@code other}. Called when the simulation wipes or rolls back the
+     * data directory of a stopped node.
+     */
     public void become(Journal other) {
         lost = durable;
         durable = other.durable.copy();
@@ -173,7 +184,8 @@ public final class Journal {
     }
 
     /**
-     * Accepts the log that a restore or a forced new cluster has written while the node was down.
+     * Accepts a log as durable without checking it against earlier writes. Called when disaster recovery has rewritten
+     * the node's storage while the node was down.
      *
      * @param found the log
      * @param state its term and vote

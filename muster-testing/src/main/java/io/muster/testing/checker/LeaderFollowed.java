@@ -7,7 +7,10 @@ import java.util.List;
 public final class LeaderFollowed implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /** Creates the goal, given the working nodes of each group. */
+    /**
+     * Creates a condition that holds once each group has a leader that all its listed nodes follow. {@code groups}
+     * lists, for each Raft group, the nodes that are running and connected after the faults have ended.
+     */
     public LeaderFollowed(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

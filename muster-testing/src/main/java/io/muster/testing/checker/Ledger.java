@@ -39,7 +39,10 @@ public final class Ledger {
         return base;
     }
 
-    /** Compacts the log up to a committed entry. A log without that entry is replaced by the committed prefix. */
+    /**
+     * Marks the entries up to {@code next} as compacted; that entry must be committed. If this log lacks it, the
+     * content is replaced by the entries of {@code committed} up to it, as when a snapshot is installed.
+     */
     public void startAt(EntryId next, Ledger committed) {
         if (next.index() == 1 && committed.last == 0 && termAt(1) == next.term()) {
             // The bootstrap entry is committed by definition.

@@ -4,13 +4,16 @@ import io.muster.raft.Status;
 import java.util.List;
 
 /**
- * Checks L3: all working nodes reach equal logs that are fully committed and applied. Their digests are then compared
- * (S20).
+ * Checks L3: all running, connected nodes reach equal logs that are fully committed and applied. Their digests are then
+ * compared (S20).
  */
 public final class LogsConverge implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
-    /** Creates the goal, given the working nodes of each group. */
+    /**
+     * Creates a condition that holds once the listed nodes of each group have committed and applied the same log.
+     * {@code groups} lists, for each Raft group, the nodes that are running and connected after the faults have ended.
+     */
     public LogsConverge(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;
     }

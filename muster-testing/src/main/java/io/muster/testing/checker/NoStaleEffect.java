@@ -104,7 +104,10 @@ final class NoStaleEffect extends Checker {
         }
     }
 
-    /** Compares two states, ignoring held messages: a stale sender may be sent the current term. */
+    /**
+     * Returns whether two statuses show the same Raft state. Pending outgoing messages are not compared, because a
+     * replica may answer a stale message by reporting its current term.
+     */
     private static boolean same(Status a, Status b) {
         return a.role() == b.role()
                 && a.term() == b.term()

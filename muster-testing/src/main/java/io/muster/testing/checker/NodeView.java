@@ -20,7 +20,7 @@ public interface NodeView {
     /** Returns whether the node is running. */
     boolean running();
 
-    /** Returns the number of starts so far. */
+    /** Returns how many times the node has been started. */
     int incarnation();
 
     /** Returns the state after the latest step, even if the node is down. */
@@ -33,7 +33,7 @@ public interface NodeView {
     @Nullable
     Input given();
 
-    /** Returns the journal of storage writes, which is shared by all incarnations. */
+    /** Returns the record of which storage writes the node has issued and which are durable. It survives restarts. */
     Journal journal();
 
     /**

@@ -17,7 +17,7 @@ public final class OneOrder implements Invariant {
      */
     private static final long STEPS_MAX = 5 * Linearizability.STEPS_MAX;
 
-    /** Creates the checker. */
+    /** Creates a linearizability checker for key-value histories. */
     public OneOrder() {}
 
     @Override

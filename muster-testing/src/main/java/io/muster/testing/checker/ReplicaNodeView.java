@@ -43,12 +43,15 @@ public abstract class ReplicaNodeView implements NodeView {
     /** The input of the current or latest step. */
     protected @Nullable Input given;
 
-    /** Creates the view of a replica with an empty journal, in the group with the given committed log. */
+    /**
+     * Creates the view of a replica that has written nothing yet. {@code committed} is the log that its group has
+     * committed.
+     */
     protected ReplicaNodeView(CommittedLog committed) {
         journal = new Journal(committed);
     }
 
-    /** Sets the status without a step, as at a start. */
+    /** Sets both the current and the previous status, as when the replica has just started. */
     protected final void reset(Status initial) {
         status = initial;
         before = initial;

@@ -13,7 +13,7 @@ final class StateMachineSafety extends Checker {
         this(new Ledger());
     }
 
-    /** Starts from the log of a recovered cluster. */
+    /** Creates a checker that treats the entries of {@code history} as already applied, as after disaster recovery. */
     StateMachineSafety(Ledger history) {
         applied = history.copy();
     }

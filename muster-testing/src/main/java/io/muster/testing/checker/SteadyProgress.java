@@ -20,7 +20,7 @@ public final class SteadyProgress implements Invariant {
         return "L9";
     }
 
-    /** Fails if the progress counter has not changed for too long. */
+    /** Samples a counter of the cluster's progress, and fails if it has not changed for over 60 simulated seconds. */
     public void look(long now, long achieved) {
         if (achieved != amount) {
             amount = achieved;

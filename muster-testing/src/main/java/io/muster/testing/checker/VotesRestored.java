@@ -7,9 +7,10 @@ public final class VotesRestored implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
     /**
-     * Creates the goal that all nodes are voters.
+     * Creates a condition that holds once all listed nodes are voters again.
      *
-     * @param groups the working nodes of each group, all of which were voters
+     * @param groups for each Raft group, the nodes that are running and connected after the faults have ended; all of
+     *     them were voters originally
      */
     public VotesRestored(List<? extends List<? extends NodeView>> groups) {
         this.groups = groups;

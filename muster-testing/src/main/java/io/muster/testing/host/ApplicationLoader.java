@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 final class ApplicationLoader extends ClassLoader {
     private static final String EXTENSIONS = "META-INF/services/jakarta.enterprise.inject.spi.Extension";
 
-    /** Matches all Helidon extensions except configuration. Even fault tolerance depends on the server's metrics. */
+    /**
+     * Matches the Helidon CDI extensions that are hidden because a simulated application has no HTTP server. These are
+     * all but the configuration extension; even fault tolerance depends on the server's metrics.
+     */
     private static final Pattern OF_SERVER =
             Pattern.compile("^\\s*io\\.helidon\\.microprofile\\.(?!config\\.)", Pattern.MULTILINE);
 

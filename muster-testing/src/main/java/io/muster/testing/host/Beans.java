@@ -30,7 +30,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         classes = List.copyOf(classes);
     }
 
-    /** Returns exactly the given classes, or enables discovery if there are none. */
+    /** Returns a selection of exactly the given bean classes. An empty list selects CDI bean discovery instead. */
     public static Beans named(List<Class<?>> classes) {
         return new Beans(classes.isEmpty(), classes);
     }
@@ -64,7 +64,10 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         return new Beans(true, new ArrayList<>(seen));
     }
 
-    /** Returns whether a key applies to this application. A key for an omitted bean would be rejected. */
+    /**
+     * Returns whether a key of the configuration files should be passed to the simulated application. Authentication
+     * and TLS keys are left out. So are the keys of beans that the test omits, because the node would reject them.
+     */
     boolean configures(String key) {
         // Simulated nodes have no sockets, and the credential files of production need not exist here.
         if (key.matches("(%[^.]+\\.)?muster\\.(auth|tls)\\..*")) {

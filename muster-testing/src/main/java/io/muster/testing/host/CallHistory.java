@@ -70,7 +70,10 @@ final class CallHistory {
         this.comparison = comparison;
     }
 
-    /** Records the start of a write. A retry with the same id or key keeps the original start time. */
+    /**
+     * Records the start of a write. A retry with the same command id or idempotency key keeps the start time of the
+     * first attempt.
+     */
     Call write(String node, String what, byte[] command, WriteOptions options) {
         long called = ++now;
         if (options.idempotencyKey() != null) {

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 final class MachineKeys {
     private MachineKeys() {}
 
-    /** Returns the test's keys, with defaults for the simulator and with the keys that it must control. */
+    /**
+     * Returns the configuration of a simulated node. The test's values override the simulator's defaults, but not the
+     * values that the simulator must control, such as the node id and port.
+     */
     static Map<String, String> of(SimWorld world, SimNode node, Map<String, String> ofTest) {
         Map<String, String> keys = new TreeMap<>();
         keys.put("muster.preset", "testing");

@@ -24,8 +24,9 @@ final class ReplicaComparison {
                     + " LinkedHashMap";
 
     /**
-     * The number of entries for which replicas wait a real millisecond, to expose commands that read the clock. It
-     * covers a test's methods, but costs under a second.
+     * The number of entries for which replicas wait a real millisecond before applying, so that a command that reads
+     * the system clock gives different results. The number is large enough to reach the bean methods of a typical test,
+     * and small enough to cost under a second.
      */
     private static final int TIMED_MAX = 200;
 

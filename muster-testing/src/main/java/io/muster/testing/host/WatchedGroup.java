@@ -66,7 +66,10 @@ final class WatchedGroup implements Group {
         return history.write(node, replica.describe(command), command, options);
     }
 
-    /** Fails the open calls after a crash. Unlike in production, their callers are still waiting. */
+    /**
+     * Fails the calls in flight after a simulated crash of their node. In production the callers would die with the
+     * process, but here the test is still waiting for them.
+     */
     void crashed() {
         List.copyOf(open.values())
                 .forEach(call -> call.completeExceptionally(
@@ -175,7 +178,10 @@ final class WatchedGroup implements Group {
         return group.writeAll(commands, options);
     }
 
-    /** Returns the result of the first command, which represents a bulk write in the history, or null if it failed. */
+    /**
+     * Returns the result of a bulk write's first command, or null if that command or the whole write failed. The
+     * linearizability check uses this result for the whole write.
+     */
     private static @Nullable CommandResult first(@Nullable BulkResult<byte[]> results) {
         return results == null || results.failure(0).isPresent()
                 ? null

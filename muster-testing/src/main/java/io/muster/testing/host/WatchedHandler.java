@@ -193,7 +193,10 @@ final class WatchedHandler implements CommandHandler {
         return frozen == null ? null : writer(frozen);
     }
 
-    /** Prefixes the snapshot with the position, so that the next command after a load can be checked. */
+    /**
+     * Returns a snapshot writer that first writes the index of the last applied command. A replica that loads the
+     * snapshot needs this index to check that it skips no command.
+     */
     private StateWriter writer(StateWriter ofReplica) {
         long now = position;
         return out -> {

@@ -10,7 +10,7 @@ import java.util.List;
  * @param arguments the arguments of the operation
  */
 public record Action(String verb, String key, List<String> arguments) {
-    /** Copies the arguments. */
+    /** Makes an immutable copy of {@code arguments}. */
     public Action {
         arguments = List.copyOf(arguments);
     }

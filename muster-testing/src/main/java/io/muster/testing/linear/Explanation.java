@@ -30,7 +30,11 @@ final class Explanation {
         misfits = misfits(all);
     }
 
-    /** Returns the blocking operation, and the unordered completed operations that began before it returned. */
+    /**
+     * Returns the operations to report as conflicting. The first is the one whose return makes the history
+     * non-linearizable. The others are the successful operations that began before that return and that the search has
+     * not ordered.
+     */
     private List<Operation> misfits(List<Operation> all) {
         List<Operation> rest = new ArrayList<>(List.of(stopper));
         // Compare by identity, because two distinct operations may be equal.

@@ -29,7 +29,7 @@ public record History(List<Operation> operations) {
     /** The maximum length of a line, in characters. */
     private static final int LINE_MAX = 64 << 20;
 
-    /** Copies the list. */
+    /** Makes an immutable copy of {@code operations}. */
     public History {
         operations = List.copyOf(operations);
     }

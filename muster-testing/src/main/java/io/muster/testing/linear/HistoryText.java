@@ -52,7 +52,7 @@ final class HistoryText {
         return text.toString();
     }
 
-    /** Formats a result. */
+    /** Formats the result of an operation as one word, which is {@code nil} for null. */
     static String value(@Nullable String value) {
         return value == null ? NIL : word(value);
     }

@@ -73,7 +73,10 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
     /** The position of each element in the longest read, or null if no history is known. */
     private final @Nullable Map<String, Integer> positions;
 
-    /** Length of the longest read. No read can distinguish longer lists, so they are merged into one state. */
+    /**
+     * The length of the longest list that any read returned. No read can distinguish longer lists, so they are merged
+     * into one state.
+     */
     private final int shown;
 
     ListAppendModel() {

@@ -150,7 +150,10 @@ final class Search<S> {
         return End.FOUND;
     }
 
-    /** Linearizes a completed operation next, if its result matches and the configuration is new. */
+    /**
+     * Tries to append a completed operation to the order built so far. Does nothing if the model gives a different
+     * result, or if the search has already visited the resulting state.
+     */
     private void tryNext(Node<S> node, int operation) {
         Branch<S> branch = node.current();
         Operation candidate = finished.get(operation);
@@ -261,7 +264,10 @@ final class Search<S> {
         return finished.get(timeline.operation(front));
     }
 
-    /** Returns the model's results for {@link #stopper} in the recorded candidate states. */
+    /**
+     * Returns the results that the model would have allowed for {@link #stopper}, the operation that the search could
+     * not order.
+     */
     List<@Nullable String> expected() {
         List<@Nullable String> answers = new ArrayList<>();
         for (S state : frontStates) {

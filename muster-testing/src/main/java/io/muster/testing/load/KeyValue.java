@@ -38,7 +38,10 @@ public final class KeyValue implements SimState {
         this.oracle = oracle;
     }
 
-    /** Returns a factory for state machines that report to the oracle of their group. */
+    /**
+     * Returns a factory for state machines that report each applied write to the checker of client results. {@code
+     * oracles} has one checker per Raft group.
+     */
     public static SimState.Factory reportingTo(List<ClientOracle> oracles) {
         return (SimNode node, int group) -> new KeyValue(node.view(group), oracles.get(group));
     }

@@ -107,7 +107,7 @@ final class SimClient {
         return open != null;
     }
 
-    /** Returns a goal that is reached once this client completes another write and another read. */
+    /** Returns a condition that holds once this client has completed another write and another read. */
     Goal served() {
         return new CallsAnswered(() -> writes, () -> reads);
     }

@@ -66,14 +66,14 @@ public final class Workload {
     }
 
     /**
-     * Starts a random workload, with one oracle per group. Limiting the callers to {@code most} does not change what
-     * the remaining ones do.
+     * Starts at most {@code most} clients with random parameters. A lower limit does not change what the remaining
+     * clients do. {@code oracles} has one checker of client results per Raft group.
      */
     public Workload(SimWorld world, List<ClientOracle> oracles, int most) {
         this(world, oracles, Mix.draw(world.random()).atMost(most));
     }
 
-    /** Starts the given workload, with one oracle per group. */
+    /** Starts clients with the given parameters. {@code oracles} has one checker of client results per Raft group. */
     public Workload(SimWorld world, List<ClientOracle> oracles, Mix mix) {
         this.world = world;
         this.oracles = oracles;
@@ -101,7 +101,7 @@ public final class Workload {
         suspended = false;
     }
 
-    /** Returns the remaining time of the current idle period. */
+    /** Returns how many microseconds clients must wait before their next call, or 0 outside an idle period. */
     long idle(long now) {
         if (suspended) {
             return BUSY_MICROS;
@@ -118,7 +118,7 @@ public final class Workload {
     /**
      * Adds a caller to each group that makes one write and then one linearizable read.
      *
-     * @return a goal for each group, which is reached when both calls have succeeded
+     * @return a condition for each group, which holds once both calls have succeeded
      */
     public List<Goal> probe() {
         List<Goal> goals = new ArrayList<>();

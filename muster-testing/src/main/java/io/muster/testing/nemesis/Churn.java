@@ -26,8 +26,8 @@ public final class Churn {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration HALF_TIMEOUT = TIMEOUT.dividedBy(2);
     /**
-     * The minimum pause between two changes. It exceeds a call's timeout, so that omitting one change does not shift
-     * the others.
+     * The minimum time between two membership changes or leadership transfers. It exceeds the timeout of such a
+     * request, so no request delays the next. A replay can therefore omit one without shifting the others.
      */
     private static final long PAUSE_MICROS_MIN = 2_200_000;
 
@@ -181,7 +181,10 @@ public final class Churn {
         return done;
     }
 
-    /** Waits for a leader in each group. Not all nodes can follow it yet, since some are not members. */
+    /**
+     * Waits until a majority follows a leader in each group. It does not wait for all nodes, because removed nodes may
+     * not have rejoined yet.
+     */
     private void awaitLeaders(List<SimNode> healthyNodes, long end) {
         for (int group = 0; group < world.groups().size(); group++) {
             while (!isLed(healthyNodes, group)) {
@@ -204,7 +207,10 @@ public final class Churn {
                                 && node.view(group).status().leader() == leader.key())));
     }
 
-    /** Replaces a node whose removal was not acknowledged, or reached only some groups. */
+    /**
+     * Finishes a removal that a fault interrupted. If all groups have removed the node, it is wiped and restarted as a
+     * new member. If only some have, the removal is requested again through {@code other}.
+     */
     private void replaceRemoved(SimNode node, List<SimNode> healthyNodes, SimNode other) {
         int all = world.groups().size();
         long groups = IntStream.range(0, all)

@@ -38,8 +38,9 @@ public interface Nemesis {
     }
 
     /**
-     * Decides whether a node's data may be damaged, and if so marks its disk as destroyed. First damage is rare, so
-     * that the node takes part for a while, and is limited to a minority. A damaged disk may be damaged again.
+     * Decides whether a fault may corrupt a node's data now, and if so marks its disk as destroyed. An intact disk is
+     * chosen only one time in five, so that the node first takes part for a while. At most a minority of the disks is
+     * damaged. A damaged disk may always be damaged again.
      */
     static boolean mayDestroy(SimWorld world, SimNode node, SplittableRandom random) {
         boolean now = random.nextInt(5) == 0 || world.atlas().isDestroyed(node);

@@ -64,7 +64,10 @@ public final class Schedule {
         return true;
     }
 
-    /** Returns whether a fault is enabled, and if so records it. The caller injects it. */
+    /**
+     * Returns whether this run includes the fault with the given number, and if so records it as injected. The caller
+     * must then inject the fault itself.
+     */
     public boolean admits(SimWorld world, int number, String what) {
         return fire(world, number, what, () -> {});
     }

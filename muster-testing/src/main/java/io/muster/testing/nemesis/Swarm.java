@@ -186,8 +186,9 @@ public final class Swarm {
     }
 
     /**
-     * Ends all faults and restores a random majority of nodes with intact data; the others stay down or isolated. All
-     * are restored while a wiped node awaits readmission, which needs a majority of the others.
+     * Ends all faults and brings back a random majority of nodes with intact data; the others stay down or isolated. If
+     * a wiped node has not rejoined yet, all intact nodes are brought back, because readmitting it needs a majority
+     * without it.
      *
      * @param all whether to restore all nodes, for example because the current voters are unknown
      * @return the nodes that must work from now on

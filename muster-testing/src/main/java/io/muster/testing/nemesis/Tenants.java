@@ -52,7 +52,10 @@ public final class Tenants {
     /** The expected state of the group with one name. */
     private static final class Tenant {
         private final String name;
-        /** The last value written before a confirmed deletion. A recreated group must hold no value up to this one. */
+        /**
+         * The last value written before the group's deletion was confirmed. Values increase, so a recreated group must
+         * hold only higher ones.
+         */
         private long deletedUpTo;
         /** Whether a group with this name may exist. */
         private boolean exists;
@@ -72,7 +75,7 @@ public final class Tenants {
     private final List<Tenant> tenants = List.of(new Tenant("ann"), new Tenant("bob"));
     private long value;
 
-    /** Plans all calls. The nodes must not be running yet. */
+    /** Plans the times at which groups are created, written to and deleted. The nodes must not be running yet. */
     public Tenants(SimWorld world, Schedule schedule, SplittableRandom random) {
         this.world = world;
         this.schedule = schedule;
@@ -84,7 +87,9 @@ public final class Tenants {
         }
     }
 
-    /** Returns the single group kind, whose state is a {@link Ledger}. */
+    /**
+     * Returns the state machine factories for groups created at run time, by kind. The only kind uses a {@link Ledger}.
+     */
     public static Map<String, Supplier<CommandHandler>> kinds() {
         return Map.of(KIND, () -> new RuntimeFactory().typed(new Ledger()));
     }
@@ -120,8 +125,8 @@ public final class Tenants {
     }
 
     /**
-     * Checks that each group can be deleted, recreated, written to and deleted again after the faults have ended, using
-     * the given working nodes.
+     * Checks that each group can be deleted, recreated, written to and deleted again after the faults have ended. The
+     * calls go to {@code healthyNodes}, which must be running and connected.
      */
     public void settle(List<SimNode> healthyNodes) {
         for (Tenant tenant : tenants) {

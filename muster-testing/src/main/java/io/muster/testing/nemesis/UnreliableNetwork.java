@@ -11,7 +11,7 @@ final class UnreliableNetwork implements Nemesis {
     private final long delayMax;
     private final boolean ordered;
 
-    /** Chooses the maximum severity for this seed. */
+    /** Draws the upper limits on frame loss, duplication and delay for this run, and whether frames stay in order. */
     UnreliableNetwork(SplittableRandom random) {
         lossMax = random.nextInt(3) == 0 ? 0 : 10 << random.nextInt(5);
         doubleMax = random.nextInt(3) == 0 ? 0 : 20 << random.nextInt(5);

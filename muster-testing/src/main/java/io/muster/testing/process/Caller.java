@@ -48,7 +48,10 @@ public final class Caller {
         return number;
     }
 
-    /** Returns the number of successful calls. Declined calls do not count, since a mistyped path is declined too. */
+    /**
+     * Returns the number of calls that got a 2xx response. A 4xx response does not count, because a workload with a
+     * mistyped path would then appear to work.
+     */
     long served() {
         return served;
     }

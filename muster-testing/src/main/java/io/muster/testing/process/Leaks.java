@@ -13,14 +13,20 @@ final class Leaks {
     /** The default timeout of the leak check, which exceeds the minute for which most servers keep idle threads. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** Allowance for resources that a runtime creates lazily, some of them per processor. */
+    /**
+     * The number of additional threads or file descriptors that does not count as a leak. A runtime creates some
+     * lazily, and some of those per processor.
+     */
     static final int MORE = 16 + 2 * Runtime.getRuntime().availableProcessors();
 
     private final Map<NodeProcess, ResourceUsage> before = new LinkedHashMap<>();
     private final boolean isSupported;
     private final Duration patience;
 
-    /** Records the baseline of ready nodes. {@code patience} is the timeout of the final check. */
+    /**
+     * Records how many threads and file descriptors each ready node holds. {@code patience} is how long {@link
+     * #demandNone} waits for the counts to return near these values.
+     */
     Leaks(List<NodeProcess> nodes, Duration patience) {
         this.patience = patience;
         nodes.forEach(node -> node.resourceUsage().ifPresent(now -> before.put(node, now)));

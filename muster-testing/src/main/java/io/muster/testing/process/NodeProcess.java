@@ -141,7 +141,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Returns whether the process exists. A paused process does.
+     * Returns whether the process has started and not yet exited, even if it is paused.
      *
      * @return false before the start and after the end
      */

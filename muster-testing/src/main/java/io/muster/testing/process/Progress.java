@@ -18,7 +18,7 @@ public final class Progress {
     private long acknowledged;
     private long lastAcknowledgedAt = System.nanoTime();
     private long longestGapNanos;
-    // The longest gap since the last call of takeGap().
+    // The longest time without an acknowledged write since the last call of takeGap().
     private long recentGapNanos;
     private boolean running = true;
 

@@ -25,7 +25,10 @@ public final class Link {
     /** Observes the bytes that enter this link. */
     private volatile Consumer<byte[]> tap = bytes -> {};
 
-    /** Bytes until the planned cut, or -1 if there is none. */
+    /**
+     * The number of bytes that may still pass before {@link #cutAfter} resets a connection, or -1 if no reset is
+     * planned.
+     */
     private long cutIn = -1;
 
     private long passed;
@@ -70,12 +73,18 @@ public final class Link {
         }
     }
 
-    /** Holds all bytes for later delivery. Connections stay open, and new connections hang. */
+    /**
+     * Stops forwarding in this direction and queues the bytes until {@link #pass()}. Open connections stay open, and
+     * new connections hang.
+     */
     public void hold() {
         change(old -> old.with(Flow.HOLD));
     }
 
-    /** Discards all bytes. Connections stay open, and new connections hang. */
+    /**
+     * Silently discards all bytes sent in this direction until {@link #pass()}, like a firewall that drops packets.
+     * Open connections stay open, and new connections hang.
+     */
     public void vanish() {
         change(old -> old.with(Flow.VANISH));
     }
@@ -220,12 +229,15 @@ public final class Link {
         }
     }
 
-    /** Returns the current traffic shape. Requires the lock. */
+    /** Returns the current blocking, delay and throughput settings. The caller must hold {@link #lock}. */
     Shape shape() {
         return shape;
     }
 
-    /** Returns how many of the bytes may pass before a planned cut. Requires the lock. */
+    /**
+     * Returns how many of the given bytes may pass before {@link #cutAfter} resets the connection. The caller must hold
+     * {@link #lock}.
+     */
     int beforeCut(int bytes) {
         return cutIn < 0 ? bytes : (int) Math.min(bytes, cutIn);
     }

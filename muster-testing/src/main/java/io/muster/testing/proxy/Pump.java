@@ -64,7 +64,7 @@ final class Pump {
         Thread.ofVirtual().name("proxy-write " + link.name()).start(this::write);
     }
 
-    /** Returns whether the stream has a gap. Requires the link's lock. */
+    /** Returns whether bytes of this stream were discarded. The caller must hold the lock of the {@link Link}. */
     boolean torn() {
         return torn;
     }
@@ -84,7 +84,7 @@ final class Pump {
         connection.reset();
     }
 
-    /** Ends both threads; the sockets are closed by the caller. */
+    /** Ends the reader and writer threads. The caller closes the sockets. */
     void close() {
         link.lock.lock();
         try {
@@ -173,7 +173,10 @@ final class Pump {
         connection.finished();
     }
 
-    /** Waits for the next chunk to forward. Returns an empty array for a cut, and null at the end of stream. */
+    /**
+     * Waits for the next bytes to forward. Returns an empty array if {@link Link#cutAfter} requires a reset now, and
+     * null at the end of the stream.
+     */
     private byte @Nullable [] next() throws InterruptedException {
         link.lock.lock();
         try {

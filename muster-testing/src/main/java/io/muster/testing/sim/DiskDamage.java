@@ -68,7 +68,10 @@ public final class DiskDamage {
         demand(file).corrupt(position, bytes);
     }
 
-    /** Chooses a log position for {@link #misplace} that avoids the last fsynced batch. Empty if none was found. */
+    /**
+     * Chooses a random position in the log to which {@link #misplace} can move a write. It avoids the last fsynced
+     * batch, where damage would look like a write torn by a crash. Returns empty if no position was found.
+     */
     public Optional<Place> otherPlace(Place write, SplittableRandom random) {
         List<String> segments = segments();
         for (int i = 0; i < TRIES; i++) {
@@ -87,7 +90,11 @@ public final class DiskDamage {
         return Optional.empty();
     }
 
-    /** Chooses a log write that precedes the last fsynced batch, so that damage to it cannot look like a torn write. */
+    /**
+     * Chooses a random log write to corrupt, or returns empty if none is suitable. The last fsynced batch is never
+     * chosen, because recovery would mistake damage there for a write torn by a crash and truncate it. For an earlier
+     * write, the following batch proves that the write was complete.
+     */
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();
         for (String name : segments()) {

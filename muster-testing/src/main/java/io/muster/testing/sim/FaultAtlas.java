@@ -19,7 +19,10 @@ public final class FaultAtlas {
         this.counts = counts;
     }
 
-    /** Marks a node's disk as destroyed. Returns false instead if that would exceed a minority. */
+    /**
+     * Marks a node's disk as one that faults may corrupt, and returns true. Returns false instead if more than a
+     * minority of the disks would be marked, or if a wiped node has not recovered yet.
+     */
     public boolean destroy(SimNode node) {
         if (destroyed.contains(node.index())) {
             return true;
@@ -33,8 +36,10 @@ public final class FaultAtlas {
     }
 
     /**
-     * Marks a node's data as lost until it has resynchronized. Returns false instead if the cluster could not recover:
-     * another node still lacks its data, or a peer has not recorded this node's directory id.
+     * Marks a node's data as lost until the node has caught up again, and returns true. Returns false instead if the
+     * cluster might not recover. That is so if another wiped node is still catching up, if this disk or too many others
+     * are corrupted, or if a peer has not recorded the id of this node's data directory and so could not detect the
+     * loss.
      */
     public boolean lose(SimNode node) {
         List<SimNode> nodes = node.world().nodes();
@@ -55,7 +60,7 @@ public final class FaultAtlas {
         return !lost.isEmpty();
     }
 
-    /** Returns whether a node's disk is marked as destroyed, which allows the node to fail. */
+    /** Returns whether faults may have corrupted a node's disk. Such a node may halt without failing the simulation. */
     public boolean isDestroyed(SimNode node) {
         return destroyed.contains(node.index());
     }

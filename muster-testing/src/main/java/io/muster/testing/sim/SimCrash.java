@@ -14,8 +14,8 @@ public final class SimCrash extends Error {
     }
 
     /**
-     * Propagates a simulated crash that a future has caught. Returns true if the failure was such a crash, in which
-     * case the call's result must be ignored.
+     * Checks whether a future failed because it caught a simulated crash, and if so schedules that crash of the node.
+     * Returns true in that case, and the caller must then ignore the future's result.
      */
     public static boolean caught(@Nullable Throwable failure, SimNode node) {
         SimRun incarnation = node.run();

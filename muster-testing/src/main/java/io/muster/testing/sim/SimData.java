@@ -18,11 +18,14 @@ public final class SimData {
      * A copy of a data directory.
      *
      * @param image the files
-     * @param journals the checkers' record of the files' content, for each group
+     * @param journals for each group, the log and hard state that the invariant checkers expect the files to hold
      */
     public record Backup(SimDisk.Image image, List<Journal> journals) {}
 
-    /** Maximum size of bootstrap member metadata, which has a node id but no address or directory id. */
+    /**
+     * The maximum size of a member's metadata in the initial configuration, where it holds only the node id. Longer
+     * metadata shows that the member's address and data directory id have been recorded.
+     */
     private static final int UNNAMED_BYTES_MAX = 12;
 
     private final SimNode node;
@@ -33,7 +36,10 @@ public final class SimData {
         this.replicas = replicas;
     }
 
-    /** Returns whether this node has durably recorded a member's directory id in every group. */
+    /**
+     * Returns whether this node's committed, durable configuration of every group holds the id of a member's data
+     * directory. The node needs that id to detect that the member was wiped.
+     */
     boolean names(SimNode member) {
         return all().allMatch(replica -> {
             Status status = replica.status();
@@ -56,7 +62,10 @@ public final class SimData {
         return Stream.concat(replicas.stream(), node.world().createdReplicas(node.index()));
     }
 
-    /** Returns a member's metadata in the first group. It differs in groups that have yet to readmit the member. */
+    /**
+     * Returns a member's metadata in this node's configuration of the first group. After the member was wiped, groups
+     * that have not readmitted it yet still hold its old metadata.
+     */
     private Payload about(SimNode member) {
         Membership.Member found = replicas.getFirst().status().membership().member(member.key());
         return found == null ? Payload.EMPTY : found.about();

@@ -149,7 +149,10 @@ public final class SimDisk implements LogDevice {
         full = false;
     }
 
-    /** Returns the error after which the current process cannot rely on durability, or null. */
+    /**
+     * Returns a description of a disk failure, such as a failed fsync, after which the running process must not assume
+     * that its writes are durable. Returns null if there was none.
+     */
     @Nullable
     String broken() {
         return broken;
@@ -167,7 +170,7 @@ public final class SimDisk implements LogDevice {
         return names;
     }
 
-    /** Returns the number of the last fsync that made batches durable. */
+    /** Returns the number of fsyncs so far that made a batch of log records durable. */
     long epoch() {
         return epoch;
     }

@@ -89,7 +89,10 @@ final class SimFile {
         return bytes;
     }
 
-    /** Returns whether the last pending write covers whole sectors, as a batch does and a footer removal does not. */
+    /**
+     * Returns whether the last unsynced write is a batch of log records. A batch is recognized by its length, which is
+     * a whole number of sectors. The write that erases a segment's footer has no such length.
+     */
     boolean awaitsBatch() {
         return !pending.isEmpty() && pending.getLast().bytes.length % SECTOR == 0;
     }
@@ -160,7 +163,10 @@ final class SimFile {
         return syncedWrites;
     }
 
-    /** Returns whether a range overlaps neither a pending write nor one fsynced since the epoch. */
+    /**
+     * Returns whether a byte range is untouched by recent writes: those not yet fsynced, and those made durable by
+     * fsync number {@code epoch} or a later one.
+     */
     boolean isOlderThan(long epoch, int position, int bytes) {
         return pending.stream()
                         .noneMatch(each ->

@@ -23,8 +23,8 @@ public final class SimGroup {
     }
 
     /**
-     * Prepares for a restore or a forced new cluster: the next non-empty log that a node recovers replaces the
-     * committed log.
+     * Prepares the invariant checkers for disaster recovery, which may lose committed entries. The next non-empty log
+     * that a node recovers becomes the group's committed log.
      */
     void rewind() {
         rewinds = true;

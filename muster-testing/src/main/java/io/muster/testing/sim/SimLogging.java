@@ -41,7 +41,7 @@ final class SimLogging {
         return printed;
     }
 
-    /** Lets the next line of this thread reach the real log too. */
+    /** Prints this thread's next log message through the ordinary logger, in addition to the simulation trace. */
     static void printNext() {
         PRINT_NEXT.set(true);
     }

@@ -294,7 +294,7 @@ public final class SimNode {
         starting = false;
     }
 
-    /** Starts a new incarnation. */
+    /** Starts a new process on this machine by running {@code boot}. If the node refuses to start, it stays down. */
     void begin(SimRun next, Runnable boot) {
         clock.restart(random.nextLong());
         replicas.staticReplicas().forEach(SimReplica::starting);
@@ -371,12 +371,17 @@ public final class SimNode {
         return 1 + random.nextLong(world.options().pace().handover());
     }
 
-    /** Returns whether the given incarnation is the current one. */
+    /**
+     * Returns whether {@code expected} is the process that runs on this machine now, rather than one that has ended.
+     */
     boolean isCurrent(SimRun expected) {
         return expected == run;
     }
 
-    /** Runs an action unless its incarnation has ended. The node may crash during the action. */
+    /**
+     * Runs an action as part of the simulated process {@code expected}, unless that process has ended. If the action
+     * throws {@link SimCrash}, the node crashes.
+     */
     void enter(SimRun expected, Runnable action) {
         if (!isCurrent(expected)) {
             return;

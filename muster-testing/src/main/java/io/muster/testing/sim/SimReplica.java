@@ -28,7 +28,8 @@ final class SimReplica extends ReplicaNodeView {
     // Whether the replica has been created since the node last started.
     private boolean stepping;
     private boolean forgotten;
-    // The journal from before the log was dropped. A restart may still recover it until the drop is durable.
+    // The record of this replica's storage writes from before the node deleted its log. Until the deletion is durable,
+    // a restart may still recover that log.
     private @Nullable Journal beforeDrop;
 
     SimReplica(SimNode node, SimGroup group) {
@@ -63,7 +64,7 @@ final class SimReplica extends ReplicaNodeView {
         journal.become(new Journal(group.committed()));
     }
 
-    /** Discards the last status, which is meaningless after a restore or a forced new cluster. */
+    /** Discards the replica's last status, which is meaningless once disaster recovery has replaced the cluster. */
     void forgetStatus() {
         reset(NOT_STARTED);
     }
@@ -135,7 +136,10 @@ final class SimReplica extends ReplicaNodeView {
         }
     }
 
-    /** Returns whether the replica is quiescent, which its status shows as a quorum contact in the future. */
+    /**
+     * Returns whether the idle replica has suspended heartbeats. Its status then gives a future tick as the time of the
+     * last quorum contact.
+     */
     boolean isQuiescent() {
         return status.quorumContact() > tick;
     }
@@ -192,7 +196,10 @@ final class SimReplica extends ReplicaNodeView {
         group.checkers().reading(this, index, applied);
     }
 
-    /** Checks a read on the caller's path, where an unguarded violation would only fail a future. */
+    /**
+     * Notifies the invariant checkers of a read that is served without a new heartbeat round. A violation fails the
+     * simulation directly, because an exception thrown here would only fail the reader's future.
+     */
     void known(Consistency level) {
         node.guarded(() -> group.checkers().known(this, level));
     }

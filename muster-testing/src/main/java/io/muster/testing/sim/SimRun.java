@@ -356,7 +356,10 @@ final class SimRun implements NodeEnvironment, StepObserver {
         };
     }
 
-    /** Returns the time until which a pause or disk stall blocks a worker. */
+    /**
+     * Returns the time until which a worker thread cannot run, because its node is paused or the disk that it uses is
+     * stalled. {@code turn} identifies the worker.
+     */
     long heldUntil(Failpoint turn) {
         boolean usesDisk = turn == Failpoint.TURN_OF_LOG
                 || turn == Failpoint.TURN_OF_HOUSEKEEPER

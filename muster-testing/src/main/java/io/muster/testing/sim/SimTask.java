@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SimTask extends Thread {
     /** Seconds of real time that a task may block outside the simulator before the simulation fails. */
     private static final int BLOCKED_SECONDS_MAX = Integer.getInteger("muster.sim.blocked-seconds", 10);
-    /** How often a task may catch the crash of its process and wait again before it is abandoned. */
+    /** How often a task may catch {@link SimCrash} and wait again before the simulator gives up on terminating it. */
     private static final int CRASHES_MAX = 1_000;
 
     private final SimRun incarnation;

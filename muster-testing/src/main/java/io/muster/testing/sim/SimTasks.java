@@ -29,7 +29,10 @@ final class SimTasks {
         this.node = node;
     }
 
-    /** Starts a task. After the end of the process, the returned thread never runs. */
+    /**
+     * Runs {@code work} on a new thread that the simulator schedules. If the simulated process has already ended, the
+     * returned thread never runs.
+     */
     Thread start(String name, Runnable work, Consumer<Throwable> onFailure) {
         SimHost.onTask();
         SimTask task = new SimTask(incarnation, name, () -> {
@@ -49,7 +52,7 @@ final class SimTasks {
         return task;
     }
 
-    /** Runs a short job that may wait. */
+    /** Runs a short job on a pooled simulator thread, where it may block in virtual time. */
     void run(String name, Runnable job) {
         jobs.addLast(job);
         SimTask free = idle.pollLast();
@@ -150,7 +153,11 @@ final class SimTasks {
         return future.get();
     }
 
-    /** Waits once; returns false instead if the deadline has passed. */
+    /**
+     * Blocks until the caller is woken or the node's clock reaches {@code deadline}, in nanoseconds, and returns true.
+     * The caller must then check its condition again. Returns false without blocking if the deadline has already
+     * passed.
+     */
     private boolean parkUntil(long deadline) throws InterruptedException {
         SimHost.onTask();
         checkAlive();

@@ -27,7 +27,8 @@ final class SimWorker implements Worker {
     private boolean stopping;
     private boolean ended;
     private boolean inTurn;
-    // The times of the next wake-up and the next timer, kept apart because a wake-up leaves the timer unchanged.
+    // The time of the next iteration that a wake-up has scheduled. It is separate from the time at which the worker's
+    // sleep ends, because a wake-up does not cancel that timer.
     private long wokenAt = NEVER;
     private long timerAt = NEVER;
     private int wakes;
@@ -58,7 +59,7 @@ final class SimWorker implements Worker {
         return turning == Failpoint.TURN_OF_LOG;
     }
 
-    /** Records how long the duty wants to wait. */
+    /** Records how long the worker wants to sleep before its next iteration. */
     void sleep(long nanos) {
         sleepNanos = nanos;
     }

@@ -86,7 +86,10 @@ public final class SimWorld {
         return counts;
     }
 
-    /** Merges the separately kept counters into {@link #counts} and returns them. Call once, at the end. */
+    /**
+     * Adds the counters of the failpoints, the network and the nodes to {@link #counts}, and returns the totals. Call
+     * this once, at the end of the simulation.
+     */
     public Counts settle() {
         for (Failpoint place : Failpoint.values()) {
             counts.add(place.hits(), hits[place.ordinal()]);
@@ -144,7 +147,10 @@ public final class SimWorld {
                 .sum();
     }
 
-    /** Ends the fault phase. Scheduled repairs no longer change the network. */
+    /**
+     * Records that no more faults will be injected. The scheduled end of an earlier partition then no longer heals the
+     * network.
+     */
     public void calm() {
         calm = true;
     }
@@ -194,7 +200,7 @@ public final class SimWorld {
         return kinds;
     }
 
-    /** Notifies the dynamic groups that a node is starting. */
+    /** Notifies a node's replicas of the groups created at run time that the node is starting. */
     void starting(int node) {
         created.values().forEach(group -> group.replica(node).starting());
     }
@@ -222,7 +228,7 @@ public final class SimWorld {
         return configs.get(node.index());
     }
 
-    /** Creates the static groups that no earlier node has declared. */
+    /** Adds the named Raft groups to the simulation, except those that an earlier node has already declared. */
     void found(Collection<String> names) {
         List<String> known = groups.stream().map(SimGroup::name).toList();
         for (String name : names) {

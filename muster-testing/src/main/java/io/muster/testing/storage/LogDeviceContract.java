@@ -115,7 +115,7 @@ public abstract class LogDeviceContract {
     }
 
     @Test
-    void namesAreListedByDirectory() {
+    void listingADirectoryReturnsOnlyItsOwnFileNamesInOrder() {
         LogDevice files = files();
         assertEquals(List.of(), files.list("log"));
         for (String name : List.of("log/b", "log/a", "snap/c", "node.id")) {

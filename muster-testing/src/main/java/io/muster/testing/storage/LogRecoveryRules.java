@@ -101,13 +101,13 @@ abstract class LogRecoveryRules extends LogRules {
 
     /** A log that silently opens in an earlier state can erase acknowledged writes on every node. */
     @Test
-    void aDamagedLogIsRefusedOrComplete() throws IOException {
+    void aLogWithAFlippedBitIsEitherRefusedOrHasAllSyncedData() throws IOException {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");
         LogDamageCheck.of(temp, directory -> open(directory, OWNER)).flipBits();
     }
 
     @Test
-    void aTruncatedLogIsRefusedOrComplete() throws IOException {
+    void aLogWithATruncatedFileIsEitherRefusedOrHasAllSyncedData() throws IOException {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");
         LogDamageCheck.of(temp, directory -> open(directory, OWNER)).truncateFiles();
     }

@@ -263,7 +263,10 @@ public abstract class SnapshotStoreContract {
         resumeDownload(open("a"), all, 1);
     }
 
-    /** Completes a download, asserting that at least {@code atLeast} bytes had been kept. */
+    /**
+     * Resumes an interrupted snapshot download and completes it. Asserts that the store had kept at least {@code
+     * atLeast} bytes of the first attempt.
+     */
     private static void resumeDownload(SnapshotStore next, byte[] all, int atLeast) {
         try (next) {
             Optional<SnapshotWriter> left = next.resume(1, mark(20));
@@ -331,7 +334,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void damageIsDetectedAndRemembered() {
+    void aCorruptSnapshotFailsItsReadAndIsNotListedUntilItIsReplaced() {
         assumeTrue(outlivesTheProcess(), "there are no files to damage");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);

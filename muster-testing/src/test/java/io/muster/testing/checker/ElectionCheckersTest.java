@@ -224,7 +224,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E6")
-    void aVoteReplyMayChangeInAnotherTermOrBeforeVoting() {
+    void allowsAVoterToChangeItsAnswerInANewTermOrIfItHadNotVotedYet() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 5, false, 7, false));
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);

@@ -134,7 +134,7 @@ class LivenessTest {
 
     @Test
     @Tag("L9")
-    void progressResetsTheDeadline() {
+    void reportsAStallOnlyAfterSixtySecondsSinceTheLastProgress() {
         SteadyProgress progress = new SteadyProgress(0, 5);
         progress.look(60_000_000, 5);
         progress.look(60_000_001, 6);

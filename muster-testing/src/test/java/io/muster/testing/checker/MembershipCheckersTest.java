@@ -68,7 +68,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S17")
-    void aRecoveredConfigurationIsIgnoredOnceTruncated() {
+    void aConfigurationTruncatedAfterARestartDoesNotCountAsASecondPendingChange() {
         Actor node = follower(new ConfigInForce(new CommittedLog()));
         node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
         node.restarts();
@@ -205,7 +205,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("L8")
-    void allNodesSeeAWipedNodeAsAVoterAgain() {
+    void aWipedNodeCountsAsRecoveredOnlyOnceAllNodesListItAsAVoter() {
         Checkers none = new Checkers(List.of());
         Actor lost = new Actor(none, 1, 3);
         Actor other = new Actor(none, 2, 3).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 4);

@@ -167,7 +167,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD4")
-    void aLeaseStartsWhenAConfirmedRoundWasSent() {
+    void detectsALeaseReadWithoutARecentlySentHeartbeatThatAMajorityReceived() {
         Checkers checkers = Actor.only(new LeaseKept());
         Actor leader = new Actor(checkers, 1, 3).is(Role.LEADER, 2, 1, 0).gets(new Input.Tick(100));
         Actor voter = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 2, 1, 0);

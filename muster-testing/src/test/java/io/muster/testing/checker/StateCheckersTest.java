@@ -82,7 +82,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S22")
-    void countersAreNeverNegative() {
+    void detectsANegativeCounterOfPendingWork() {
         Actor node = new Actor(Actor.only(new CountersReturn()), 1, 3);
         node.gets(new Input.Tick(1), leader(new Status.Backlog(10, 2, 3, 1, 90), peer(2, 6, 10)));
         for (Status.Backlog negative : List.of(
@@ -98,7 +98,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S22")
-    void idleCountersAreZeroExceptForAbsentPeers() {
+    void detectsPendingWorkOnAnIdleLeaderUnlessItIsForAnUnreachablePeer() {
         CountersReturn checker = new CountersReturn();
         Actor node = new Actor(Actor.only(checker), 1, 3);
         node.status = leader(Status.Backlog.NONE, peer(2, 6, 0), peer(3, 9, 40));
@@ -116,7 +116,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void ticksNeverDecreaseWithinAnIncarnation() {
+    void detectsATickThatGoesBackUnlessTheNodeRestarted() {
         Actor node = lively().gets(new Input.Tick(5)).gets(new Input.Tick(5)).gets(new Input.Tick(9));
         breaks("S23", () -> node.gets(new Input.Tick(8)));
         lively().gets(new Input.Tick(5)).restarts().gets(new Input.Tick(1));
@@ -132,7 +132,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void onlyEntriesOfThisIncarnationAreReportedAsApplied() {
+    void detectsAnEntryReportedAsAppliedThatWasNotAppliedSinceTheLastRestart() {
         Checkers checkers = Actor.only(new NoStaleEffect());
         Actor node = new Actor(checkers, 1, 3);
         checkers.applying(node, new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY));
@@ -162,7 +162,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void currentMessagesAndPreVoteRepliesMayChangeState() {
+    void allowsAStateChangeByAMessageOfTheCurrentTermOrAPreVoteReplyOfAnOlderTerm() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
     }

@@ -35,7 +35,7 @@ class ExhaustiveTest {
 
     /** With heartbeats the state space is too large, so this covers only about twenty moves. */
     @Test
-    void aPartialSearchOfALargerScopeKeepsAllInvariants() {
+    void aSearchOfThreeNodesFindsNoViolationWithinItsStateLimit() {
         String wanted = System.getProperty("muster.explore", "3,2,2,1,0,true,300000");
         String[] parts = wanted.split(",", -1);
         int[] numbers = new int[parts.length];
@@ -82,7 +82,7 @@ class ExhaustiveTest {
     }
 
     @Test
-    void fieldsExcludedFromTheFingerprintStillExist() {
+    void theListOfFieldsIgnoredWhenComparingStatesNamesOnlyExistingFields() {
         assertEquals(List.of(), Fingerprint.stale());
     }
 }

@@ -51,7 +51,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void manyUnknownOutcomesAreCheapWithInformativeResults() {
+    void manyWritesOfUnknownOutcomeNeedFewSearchStepsIfTheirValuesAreUnique() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             operations.add(
@@ -87,7 +87,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void anExhaustedBudgetIsUndecidedAndFails() {
+    void aSearchThatExceedsItsStepLimitIsUndecidedAndFailsTheAssertion() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(ok(i, i, 1_000, Action.of("append", "k", "e" + i)));

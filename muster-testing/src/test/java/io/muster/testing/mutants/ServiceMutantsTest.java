@@ -33,7 +33,7 @@ class ServiceMutantsTest {
     }
 
     @Test
-    void everyMutantStillMatchesItsLines() throws IOException {
+    void theSourceLinesThatEachMutantReplacesStillExist() throws IOException {
         assertAll(ServiceMutants.catalogue().stream()
                 .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
     }

@@ -75,7 +75,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void outputOfAllIncarnationsIsKeptAndTheLatestIsReturned() {
+    void printedReturnsTheOutputSinceTheLastStartAndTailAlsoReturnsEarlierOutput() {
         NodeProcess node = node("echo life $$");
         node.start();
         assertTrue(node.ended(PATIENCE));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class LinksTest {
     @Test
-    void aLinkIsIndependentOfWhichSideConnected() throws IOException {
+    void bytesAreCountedOnTheLinkFromTheirSenderWhicheverSideConnected() throws IOException {
         try (ServerSocket two = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             two.setSoTimeout(20_000);
             LinkedHashMap<String, Integer> ports = new LinkedHashMap<>();

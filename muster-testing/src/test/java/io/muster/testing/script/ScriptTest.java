@@ -50,7 +50,7 @@ class ScriptTest {
     }
 
     @Test
-    void recordedOutputNeedsAPrecedingCommand() {
+    void aScriptWithExpectedOutputBeforeItsFirstCommandIsRejected() {
         assertEquals("some.script:2: output without a preceding command", mistake("# a comment\n  n1 leads\n"));
     }
 
@@ -60,7 +60,7 @@ class ScriptTest {
     }
 
     @Test
-    void staleOutputIsReplacedAndCommentsAreKept() {
+    void runningAScriptReplacesItsExpectedOutputWithTheActualOneAndKeepsComments() {
         String text = "# title\ncluster 1 disk=fast\n  old\n\ncampaign n1\n  old\n  old\n# end\n";
         List<String> lines = Script.parse("a", text).run().lines().toList();
         assertEquals(List.of("# title", "cluster 1 disk=fast", "", "campaign n1"), lines.subList(0, 4));

@@ -15,7 +15,7 @@ class FailpointTest {
     private static final Pattern NAME = Pattern.compile("`([A-Z_]+)`");
 
     @Test
-    void theSimulationPageNamesEachFailpointOnce() throws IOException {
+    void theManualListsEachFailpointExactlyOnce() throws IOException {
         String page = Files.readString(Path.of("../src/site/markdown/simulation.md"));
         int from = page.indexOf("| Before | Failpoints |");
         List<String> named = NAME.matcher(page.substring(from, page.indexOf("\n\n", from)))

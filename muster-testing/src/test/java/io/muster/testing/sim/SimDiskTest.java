@@ -117,7 +117,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedFsyncMarksTheDiskBrokenForThatProcess() {
+    void aFailedFsyncMarksTheDiskBrokenUntilTheProcessRestarts() {
         assertTrue(disk.lock());
         LogDevice.File file = durable(SEGMENT);
         assertNull(disk.broken());
@@ -131,7 +131,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedDirectoryFsyncLeavesItsEntriesPending() {
+    void aNewFileBecomesDurableWhenAFailedDirectoryFsyncIsRetried() {
         disk.create(SEGMENT, SIZE).force();
         disk.faults().failNextDirectoryForce();
         assertThrows(UncheckedIOException.class, () -> disk.forceDirectory("log"));
@@ -142,7 +142,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aShortWriteLeavesAPrefixAndSaysWhy() {
+    void aShortWriteStoresOnlyAPrefixAndThrowsTheInjectedError() {
         LogDevice.File file = durable(SEGMENT);
         for (DiskFaults.WriteFailure why : DiskFaults.WriteFailure.values()) {
             disk.faults().cutNextWriteShort(why);
@@ -184,7 +184,7 @@ class SimDiskTest {
     }
 
     @Test
-    void onlyAFileThatWasMadeEmptyGrows() {
+    void aFileCreatedEmptyCanGrowButAPreallocatedFileCannot() {
         LogDevice.File file = disk.create("snap/a.tmp", 0);
         file.write(0, bytes(700, 1));
         file.write(700, bytes(300, 2));
@@ -233,7 +233,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aReadFailsOnceOrAsLongAsTheSectorIsBad() {
+    void aTransientErrorFailsOneReadButABadSectorFailsReadsUntilItIsRewritten() {
         LogDevice.File file = durable(SEGMENT);
         disk.faults().failNextRead();
         UncheckedIOException once = assertThrows(UncheckedIOException.class, () -> read(file, 4096, 10));
@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void zeroingAFooterDoesNotCountAsWritingALaterBatch() {
+    void theNewestLogWriteIsNotChosenForCorruptionEvenAfterASegmentFooterIsErased() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);

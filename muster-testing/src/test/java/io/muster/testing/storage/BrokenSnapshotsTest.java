@@ -166,7 +166,7 @@ final class BrokenSnapshotsTest {
         flaws.put(Careless.class, "refusesToOpenTheSnapshotsOfAnotherCluster");
         flaws.put(BelievesEverything.class, "aCorruptedDownloadIsRefused");
         flaws.put(BeginsAnew.class, "anInterruptedDownloadResumes");
-        flaws.put(HidesDamage.class, "damageIsDetectedAndRemembered");
+        flaws.put(HidesDamage.class, "aCorruptSnapshotFailsItsReadAndIsNotListedUntilItIsReplaced");
         flaws.put(OldestFirst.class, "aSnapshotIsKeptUntilItsLastReaderCloses");
         flaws.put(NeverForgets.class, "forgettingAGroupDeletesOnlyItsData");
         List<String> missed = new ArrayList<>();

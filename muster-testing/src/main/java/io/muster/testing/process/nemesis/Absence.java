@@ -20,7 +20,7 @@ public record Absence(String node, int writes) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String SNAPSHOT = "fetched a snapshot of group ";
     private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
-    /** Writes are awaited in batches of this size, each with its own timeout. */
+    /** The number of acknowledged writes to wait for at a time. Each such wait has its own timeout. */
     private static final int PART = 100;
 
     @Override

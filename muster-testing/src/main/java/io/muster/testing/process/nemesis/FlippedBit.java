@@ -16,7 +16,8 @@ import java.nio.file.Path;
  */
 public record FlippedBit(double part) implements Nemesis {
     /**
-     * The leading fraction of the log in which damage must be detected, because later writes show that it was durable.
+     * The fraction of the log, from its start, in which the node must report a flipped bit. Later writes show that this
+     * part was durable, so the damage cannot be mistaken for a torn write.
      */
     private static final double PROVEN = 0.5;
 

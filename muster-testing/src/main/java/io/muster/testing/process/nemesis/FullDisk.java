@@ -26,7 +26,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int CHUNK = 64 << 10;
 
-    /** Copies the list. */
+    /** Makes an immutable copy of {@code disks}. */
     public FullDisk {
         disks = List.copyOf(disks);
     }

@@ -32,7 +32,10 @@ import java.util.List;
  */
 public record Garbage(int silent) implements Nemesis {
     private static final int PATIENCE_MILLIS = 30_000;
-    /** Connections per source address, few enough not to block the nodes' own handshakes. */
+    /**
+     * The number of idle connections opened from each loopback address. It is low enough that they do not block the
+     * handshakes between the nodes.
+     */
     private static final int PER_ADDRESS = 10;
 
     private static final int ADDRESSES = 200;

@@ -103,7 +103,10 @@ public record Partition(Form form) implements Nemesis {
         return cluster.links().between(left, right);
     }
 
-    /** Returns whether each pair had traffic blocked in at least one direction. A blocked request causes no reply. */
+    /**
+     * Returns whether the cut links have held or discarded bytes between each pair of nodes since {@code before}. One
+     * direction per pair is enough, because a blocked request causes no reply in the other direction.
+     */
     private static boolean caught(List<Link> cut, List<Link.Counts> before) {
         for (int i = 0; i < cut.size(); i++) {
             boolean caught = false;

@@ -50,7 +50,10 @@ public record Wipe(String node) implements Nemesis {
                 node + " restarted without its " + files + " files and voted again " + millis + " ms after its start");
     }
 
-    /** Waits for a role change in new output only, since the node may have been wiped before. */
+    /**
+     * Waits until a node logs that the wiped node has the given role. Only output after the offsets in {@code since}
+     * counts, because an earlier wipe may have logged the same line.
+     */
     private void awaitRole(Map<NodeProcess, Long> since, String role) {
         String told = "node=" + node + ", role=" + role + "]";
         Await.until("a node logs: " + told, PATIENCE, () -> since.entrySet().stream()
