@@ -4,7 +4,6 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.ForwardingApplyContext;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.topic.internal.EventOutbox.Saved;
 import io.muster.spi.CommandHandler;

@@ -1,4 +1,4 @@
-package io.muster.service.internal;
+package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;
