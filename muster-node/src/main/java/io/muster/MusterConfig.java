@@ -461,9 +461,9 @@ public record MusterConfig(
 
     /** What a replica does when its state differs from the majority's. */
     public enum Divergence {
-        /** It becomes unready, serves no reads and reinstalls the majority's snapshot. */
+        /** The diverged replica becomes unready, serves no reads and reinstalls the majority's snapshot. */
         REPAIR,
-        /** It only reports the difference. */
+        /** The diverged replica only reports the difference. */
         REPORT
     }
 }

@@ -210,12 +210,12 @@ final class Replication {
         return reached(state.durability.durableIndex(), Progress::match);
     }
 
-    /** Returns the highest heartbeat round that a majority, including the leader, has answered. */
+    /** Returns the highest heartbeat round that a majority of the voters has answered. */
     long confirmedRound() {
         return reached(Long.MAX_VALUE, each -> each.ackedRound);
     }
 
-    /** Returns the latest tick since which a majority, including the leader, has been heard from. */
+    /** Returns the latest tick since which a majority of the voters has been heard from. */
     long quorumContact() {
         return reached(state.now(), each -> each.contact);
     }

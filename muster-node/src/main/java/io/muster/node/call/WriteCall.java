@@ -100,14 +100,14 @@ public final class WriteCall extends Request implements Waiter {
      *
      * @param kind COMMAND, or SESSION for the call that opens a session
      * @param envelope the command with its header, not yet timestamped; the call takes ownership of the array
-     * @param session null unless the id belongs to a session of this node
-     * @param ownId whether the id was allocated for this call alone
+     * @param session the client session of the command id, or null if it is not a session of this node
+     * @param ownId whether the node allocated the command id, instead of the caller supplying it
      * @param forward whether the call may be forwarded to another node
      * @param key the idempotency key, or null
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public // never compared
-    record Options(
+    // never compared
+    public record Options(
             EntryKind kind,
             byte[] envelope,
             CommandId id,

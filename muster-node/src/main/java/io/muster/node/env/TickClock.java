@@ -10,7 +10,7 @@ import java.time.Duration;
  * <p>Ticks are absolute, so a delayed loop catches up with a single tick. Immutable.
  */
 public final class TickClock {
-    /** The time that is set aside for each election when all groups of a node elect at once. */
+    /** The estimated cost of one election. A node with very many groups spreads their elections by this much each. */
     private static final long ELECTION_NANOS = 800_000;
     /** The number of simultaneous elections that a node can finish before they time out. */
     private static final int ELECTIONS_AT_ONCE = 2_000;

@@ -84,8 +84,8 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      * @param left the keys of the members that have stopped the group
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public // never compared
-    record Listed(int id, String kind, boolean deleted, long term, long index, byte[] members, List<Long> left) {
+    // never compared
+    public record Listed(int id, String kind, boolean deleted, long term, long index, byte[] members, List<Long> left) {
         public Listed {
             left = List.copyOf(left);
         }

@@ -29,7 +29,7 @@ public final class Capture {
 
     /**
      * Returns a future that completes with true when the snapshot is durable, or with false if the state at the
-     * requested index is unavailable.
+     * requested index is unavailable. It completes exceptionally if the snapshot cannot be written.
      */
     public CompletableFuture<Boolean> stored() {
         return stored;
