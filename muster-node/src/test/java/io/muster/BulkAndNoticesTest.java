@@ -126,7 +126,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void aSlowSubscriberIsResetAndDelaysNoOther() throws Exception {
+    void aSubscriberThatFallsBehindIsToldOfMissedEventsAndBlocksNoOtherSubscriber() throws Exception {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         Recorder slow = new Recorder() {
             @Override

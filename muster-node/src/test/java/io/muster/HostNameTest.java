@@ -51,7 +51,7 @@ class HostNameTest {
     }
 
     @Test
-    void developmentNodeKeepsItsIdAndData() {
+    void developmentNodeKeepsItsIdAndDataWhenTheHostNameChanges() {
         try (MusterNode node = node(Preset.DEVELOPMENT).start()) {
             assertEquals(OLD_NAME, node.id());
             assertEquals(7, add(node, 2));

@@ -113,7 +113,7 @@ class LargeMapTest {
     }
 
     @Test
-    void theOrderIsTheSameInACopy() {
+    void aCopyIteratesInTheSameOrderAsTheOriginal() {
         LargeMap<String, Integer> map = of(10_000);
         map.keySet().removeIf(key -> key.endsWith("3"));
         map.put("k3", 1);

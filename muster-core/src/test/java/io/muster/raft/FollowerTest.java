@@ -93,7 +93,7 @@ class FollowerTest {
 
     /** A rejoining node must not elect itself after a restart either, before it has heard from a leader. */
     @Test
-    void aSoleVoterDoesNotLeadWhileItsIdBelongsToAnotherDataDirectory() {
+    void soleVoterDoesNotLeadWhileItIsKnownToHaveLostItsData() {
         Probe alone = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1);
         alone.step(new Input.Disowned(true));
         alone.tick(10_000);

@@ -67,7 +67,7 @@ class LogTailTest {
     }
 
     @Test
-    void compactingToAnEntryNotInTheLogEvictsAllEntries() {
+    void compactingToAConflictingSnapshotClearsAllCachedEntries() {
         LogTail tail = new LogTail(new TermRuns(), 1000);
         for (int i = 1; i <= 5; i++) {
             tail.append(Probe.entry(i, 1));

@@ -85,7 +85,7 @@ class MembershipTest {
 
     /** Departing members count towards the limit until the change completes. */
     @Test
-    void anOversizedJointConfigurationIsRefused() {
+    void aChangeThatExceedsTheMaximumMemberCountIsRefused() {
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 199).toArray());
         assertRefused("200 members", many, change(1, Standing.GONE), change(200, Standing.LEARNER));
         Membership fewer = Membership.ofVoters(LongStream.rangeClosed(1, 198).toArray());

@@ -41,7 +41,7 @@ class ProgressTest {
     }
 
     @Test
-    void compactionIsDeferredAgainAfterANewSnapshotOffer() {
+    void eachSnapshotOfferToAFollowerHoldsBackLogCompactionAgain() {
         progress.offered(1_000);
         long taken = 2_000;
         while (progress.compactionLimit(taken) == 1_000) {

@@ -137,7 +137,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFollowerFetchesASnapshotOnlyIfItsLogLacksTheLastEntry() {
+    void aFollowerDoesNotDownloadAnOfferedSnapshotThatItsLogAlreadyCovers() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         List<Effect> held = offered(follower, 3, 2);
         assertTrue(only(held, Effect.FetchSnapshot.class).isEmpty());
@@ -217,7 +217,7 @@ class SnapshotTest {
 
     /** Covers mutant MU50. */
     @Test
-    void aSnapshotOfLocallyCommittedEntriesChangesNothing() {
+    void aFollowerIgnoresAReceivedSnapshotBelowItsCommitIndex() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 3, 2);
         assertEquals(List.of(), follower.step(new Input.SnapshotFetched(mark(2, 1))));
@@ -236,7 +236,7 @@ class SnapshotTest {
 
     /** The log was compacted past the snapshot during the fetch (mutant MU50). */
     @Test
-    void anOutdatedSnapshotChangesNothing() {
+    void aFollowerIgnoresAReceivedSnapshotOlderThanItsOwn() {
         Probe follower = Probe.fresh(1);
         List<Entry> entries = List.of(entry(1, 1), entry(2, 1), entry(3, 2));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 3, entries));
@@ -321,7 +321,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotIsOfferedWithTheMembersOfItsLastEntry() {
+    void anOfferedSnapshotCarriesTheMembershipAtItsIndexNotTheLatestOne() {
         Probe leader = leader();
         leader.step(new Input.MembershipAsked(
                 1, List.of(new Membership.Change(4, Membership.Standing.LEARNER, Payload.EMPTY))));

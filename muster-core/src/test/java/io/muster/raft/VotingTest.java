@@ -44,7 +44,7 @@ class VotingTest {
     /** A duplicate request arrives after the candidate has won and the voter has appended its first entry. */
     @Test
     @Tag("E6")
-    void aGrantedVoteIsRepeatedAfterTheLogHasGrown() {
+    void aDuplicateVoteRequestIsGrantedAgainAlthoughTheVoterHasALongerLogNow() {
         Probe voter = Probe.fresh(1);
         voter.receive(vote(2, 1, EntryId.ZERO));
         assertTrue(messages(voter.sync(), Message.VoteReply.class).getFirst().granted());

@@ -59,7 +59,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void theAcknowledgedSequenceIsCappedAtTheSequenceOfTheCommand() {
+    void aCommandCannotAcknowledgeResultsBeyondItsOwnSequenceNumber() {
         assertEquals(
                 0x33,
                 Envelope.decodeCommand(Payload.wrap(Envelope.command(ID, 1000, null, COMMAND)))

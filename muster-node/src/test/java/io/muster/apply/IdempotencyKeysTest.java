@@ -123,7 +123,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void staleCommandsAndUnknownSessionsAreRejectedEvenWithAKnownKey() {
+    void aKnownIdempotencyKeyDoesNotBypassTheSessionChecks() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(7, 5, 5, null, "acknowledges all before");
         for (String command : new String[] {"pay", "other bytes"}) {
@@ -138,7 +138,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void theKeyIsKeptThoughItsFirstCommandWasAcknowledged() {
+    void anIdempotencyKeyStillDeduplicatesAfterTheClientHasAcknowledgedTheResult() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(7, 2, 2, null, "ack");
         assertEquals(

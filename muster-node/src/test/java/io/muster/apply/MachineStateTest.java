@@ -136,7 +136,7 @@ class MachineStateTest {
     }
 
     @Test
-    void customSnapshotPartsRoundTrip() {
+    void stateWrittenByACustomSaveMethodIsRestoredByTheCustomLoadMethod() {
         Own own = new Own();
         TypedStateMachine machine = TypedStateMachine.of(own);
         assertNull(machine.unsavable());
@@ -167,7 +167,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aFrozenStateIgnoresLaterCommands() throws IOException {
+    void aSnapshotExcludesCommandsAppliedAfterItsCapture() throws IOException {
         Freezing own = new Freezing();
         TypedStateMachine machine = TypedStateMachine.of(own);
         apply(machine, new Line("a", 2));

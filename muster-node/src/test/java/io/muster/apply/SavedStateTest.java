@@ -143,7 +143,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aFrozenStateIgnoresLaterCommands() throws IOException {
+    void aSnapshotExcludesCommandsAppliedAfterItsCapture() throws IOException {
         History history = new History(5);
         ReplicatedState state = new ReplicatedState("g", new Tally(true), SMALL);
         for (int i = 0; i < 500; i++) {

@@ -68,7 +68,7 @@ class SessionsTest {
     }
 
     @Test
-    void acknowledgedResultsAreDroppedAndTheirCommandsAreStale() {
+    void aRetryIsRejectedOnceTheClientHasAcknowledgedItsResult() {
         journal.open(7);
         long empty = Journal.tableBytes(journal.state);
         journal.write(7, 1, "a");
@@ -211,7 +211,7 @@ class SessionsTest {
     }
 
     @Test
-    void aRejectedClientCanOpenANewSessionWithTheLogIndexOfTheRejection() {
+    void aClientWhoseSessionWasRefusedAsTooOldCanOpenANewSession() {
         Journal small = new Journal(new ApplyLimits(1, 10, 1 << 20, 1 << 20, 1 << 20));
         small.open(1);
         small.open(2);
@@ -223,7 +223,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionWithAFutureStartIndexIsRejected() {
+    void openingASessionFailsIfTheClientCitesALogIndexNotYetReached() {
         assertEquals(Applied.Kind.SESSION_UNKNOWN, journal.open(7, MINUTE, 1).kind(), "the index of the entry itself");
         assertEquals(Applied.Kind.SESSION_OPENED, journal.open(8, MINUTE, 1).kind());
     }

@@ -106,7 +106,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void applyRejectsGarbageButThrowsADecodingErrorForAWellFormedCommandOfAnotherType() {
+    void applyDistinguishesMalformedBytesFromACommandOfAnotherStateMachine() {
         TypedStateMachine typed = TypedStateMachine.of(new Ledger());
         for (byte[] garbage :
                 List.of(new byte[0], new byte[] {1, 2, 3}, new byte[] {(byte) 0xc1}, new byte[] {(byte) 0x93})) {
@@ -122,7 +122,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void aRejectionIsStoredAndReturnedAgainForADuplicate() {
+    void retryingAMalformedCommandReturnsTheOriginalRejection() {
         ReplicatedState state = new ReplicatedState("g", TypedStateMachine.of(new Ledger()));
         CommandId id = new CommandId(7, 1);
         state.apply(new Entry(1, 1, EntryKind.SESSION, Payload.wrap(Envelope.open(7, 1_000, 0))));

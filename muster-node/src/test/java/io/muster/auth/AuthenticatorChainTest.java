@@ -58,7 +58,7 @@ class AuthenticatorChainTest {
     }
 
     @Test
-    void aFailingAuthenticatorKeepsItsLastTicketsAndDoesNotAffectOthers() {
+    void aFailingAuthenticatorKeepsItsLastCredentialsAndDoesNotAffectOthers() {
         Iterator<Map<String, byte[]>> once = List.of(Map.of("a", new byte[1])).iterator();
         AuthenticatorChain chain = chain(
                 new Supplying(once::next),

@@ -71,7 +71,7 @@ class ApplicationTypesTest {
     record Extras(Map<String, Object> values) {}
 
     @Test
-    void aJsonLikeMapKeepsTheClassesOfItsNumbers() {
+    void numbersInAMapOfObjectsKeepTheirJavaTypesAfterDecoding() {
         Map<String, Object> values = new HashMap<>();
         values.put("numbers", List.of(1, 1L, 1.5, 1.5f, new BigDecimal("0.25"), BigInteger.TEN));
         values.put("pair", List.of(BigInteger.ONE, 2));
@@ -127,7 +127,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void aConstructorThatConvertsItsArgumentsDoesNotChangeTheValue() {
+    void decodingDoesNotRepeatAConversionThatTheConstructorPerforms() {
         assertEquals("{\"cents\":300,\"currency\":\"EUR\"}", survives(Money.class, new Money("EUR", 3)));
     }
 
@@ -204,7 +204,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void anExceptionKeepsTheStoredFormOfEarlierReleases() {
+    void uriIsEncodableAsAValueButNotAsAFieldOfAnException() {
         assertEquals(List.of(), codecs.problems(URI.class, "test"));
         assertFalse(codecs.failures(List.of(Gone.class), "test").problems().isEmpty());
     }

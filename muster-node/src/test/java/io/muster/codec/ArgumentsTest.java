@@ -91,7 +91,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void onlyHashTablesAndTheirViewsCountAsUnordered() {
+    void onlyHashBasedCollectionsAreClassifiedAsHavingNoIterationOrder() {
         assertTrue(Containers.hasNoOrder(Map.of(1, 2).keySet()));
         assertTrue(Containers.hasNoOrder(new HashMap<>(Map.of(1, 2)).keySet()));
         assertTrue(Containers.hasNoOrder(new HashMap<Integer, Integer>() {

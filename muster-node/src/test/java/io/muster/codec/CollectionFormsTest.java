@@ -72,7 +72,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void collectionsCreatedByWritesKeepTheirClassAndOrder() {
+    void collectionsInTheStateKeepTheirClassAndOrderAfterASnapshotRestore() {
         State state = new State();
         LiveState live = STATE.of(state);
         List<Map<String, Integer>> maps = List.of(
@@ -121,7 +121,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void aCustomComparatorIsRestoredOnlyIfAConstructorCreatesIt() {
+    void aCustomComparatorCanBeSavedOnlyIfTheConstructorOfItsOwnerRecreatesIt() {
         State state = new State();
         LiveState live = STATE.of(state);
         Ranking ranking = new Ranking();
@@ -148,7 +148,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void aChangedFieldTypeOverridesTheStoredCollectionClass() {
+    void aRestoredCollectionTakesTheNewTypeOfAFieldWhoseTypeHasChanged() {
         Before.Held old = new Before.Held();
         LiveState live =
                 new Codecs(List.of()).of(Before.Held.class, f -> true, "").of(old);
@@ -172,7 +172,7 @@ class CollectionFormsTest {
 
     /** A restored replica would stop evicting entries, and diverge. */
     @Test
-    void savingFailsIfAMapThatOverridesRemoveEldestEntryWasAddedToTheState() {
+    void savingStateWithAnEvictingMapSubclassFails() {
         State state = new State();
         LiveState live = STATE.of(state);
         Map<String, Integer> harmless = new HashMap<>() {

@@ -149,7 +149,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void theConstructorThatReproducesTheMessageIsPreferred() {
+    void decodingPicksTheExceptionConstructorThatReproducesTheOriginalMessage() {
         FailureCodec codec = codec(Coded.class);
         Coded worded = through(codec, new Coded("in words"));
         assertEquals("in words", worded.getMessage());

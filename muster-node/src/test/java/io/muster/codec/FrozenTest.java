@@ -71,7 +71,7 @@ class FrozenTest {
     }
 
     @Test
-    void aFrozenStateIgnoresLaterChanges() {
+    void aSnapshotExcludesChangesMadeAfterItsCapture() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         for (int i = 1; i < 5; i++) {
@@ -116,7 +116,7 @@ class FrozenTest {
     }
 
     @Test
-    void aDeferredEncodingFailureNamesItsField() {
+    void anEncodingFailureWhileWritingACapturedSnapshotNamesTheField() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);
@@ -128,7 +128,7 @@ class FrozenTest {
     }
 
     @Test
-    void theDepthLimitAlsoAppliesToDeferredValues() {
+    void writingACapturedSnapshotEnforcesTheNestingLimit() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);

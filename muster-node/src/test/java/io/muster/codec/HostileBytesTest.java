@@ -135,7 +135,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void encodingThrowsWhenRepeatedReferencesExpandASmallValueBeyondTheSizeLimit() {
+    void anExponentiallyExpandingObjectGraphFailsAtTheSizeLimit() {
         record Twice(@Nullable Twice left, @Nullable Twice right, byte @Nullable [] load) {}
         Twice value = new Twice(null, null, new byte[1 << 16]);
         for (int i = 0; i < 40; i++) {
@@ -209,7 +209,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void aDuplicateMemberNameIsRejected() {
+    void aRecordEncodedWithTheSameFieldTwiceIsRejected() {
         byte[] bytes = bytes(out -> {
             out.map(2);
             out.string("low");

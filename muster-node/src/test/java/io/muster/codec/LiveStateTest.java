@@ -122,7 +122,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aRestoreRefillsTheObjectsThatTheConstructorCreated() {
+    void restoringASnapshotReusesTheExistingObjectsInTheFields() {
         Shop shop = new Shop();
         byte[] bytes = bytes(fill(shop, 20));
         Shop copy = new Shop();
@@ -275,7 +275,7 @@ class LiveStateTest {
 
     /** A removed superclass had a field with the same name. */
     @Test
-    void aStoredFieldOfARemovedClassDoesNotOverwriteASameNamedFieldOnRestore() {
+    void restoringDoesNotConfuseEquallyNamedFieldsOfDifferentClasses() {
         for (String gone : List.of("Aaa.balance", "Zzz.balance")) {
             Account account = new Account();
             Packer out = new Packer();

@@ -122,7 +122,7 @@ class RenameTest {
     }
 
     @Test
-    void aMemberIsDecodedUnderItsCurrentAndFormerNames() {
+    void aRenamedFieldIsDecodedFromBothItsOldAndItsNewName() {
         record Middle(int total, New.Color color) {}
         record Plain(int amount, New.Color color) {}
         New.CreditCard expected = new New.CreditCard(5, New.Color.RED);
@@ -162,7 +162,7 @@ class RenameTest {
     }
 
     @Test
-    void aRemovedMemberWithoutAnAnnotationLogsOneWarning() {
+    void decodingWarnsOnceOfARemovedFieldThatIsNotAnnotatedAsDropped() {
         record Shrunk(Old.Color color) {}
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger("io.muster.codec");

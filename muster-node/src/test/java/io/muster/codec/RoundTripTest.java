@@ -329,7 +329,7 @@ class RoundTripTest {
     }
 
     @Test
-    void aSubclassIsRefusedWhereItIsNotDeclared() {
+    void encodingFailsIfAFieldHoldsASubclassOfItsDeclaredType() {
         record Holder(Samples.Parent parent) {}
         TypeCodec<Holder> codec = Samples.codec(Holder.class);
         NotEncodableException e =

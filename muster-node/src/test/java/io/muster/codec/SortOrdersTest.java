@@ -77,7 +77,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aReverseSortedArgumentIsRejectedByEncodeButAcceptedByEncodeInAnyOrder() {
+    void aReverseSortedSetIsRejectedByStrictEncodingAndAcceptedByLenientEncoding() {
         ArgumentsCodec codec = new Codecs(List.of()).arguments(new Type[] {Bids.class}, new String[] {"bids"}, "place");
         Object[] arguments = {new Bids(filled(new TreeSet<>(Comparator.reverseOrder())))};
         assertThrows(NotEncodableException.class, () -> codec.encode(arguments));
@@ -97,7 +97,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aFieldKeepsOnlyTheComparatorThatItsConstructorCreates() {
+    void encodingFailsIfASortedFieldWasGivenADifferentComparatorAfterConstruction() {
         TypeCodec<Ranking> codec = codec(Ranking.class);
         Ranking ranking = new Ranking();
         ranking.byLength.putAll(Map.of("aa", 1, "z", 2));
@@ -107,7 +107,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aLocalCopyKeepsReverseAndCaseInsensitiveOrder() {
+    void copyingASortedMapKeepsItsReverseOrCaseInsensitiveComparator() {
         assertEquals(
                 "B",
                 codec(Ranks.class)
@@ -125,7 +125,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aResultThatLosesItsOrderIsEncodedButRejectedOnDecoding() {
+    void strictDecodingRejectsASortedSetWhoseComparatorWasLost() {
         TreeSet<Integer> reversed = filled(new TreeSet<>(Comparator.reverseOrder()));
         TypeCodec<Bids> codec = codec(Bids.class);
         byte[] bytes = codec.encodeInAnyOrder(new Bids(reversed));

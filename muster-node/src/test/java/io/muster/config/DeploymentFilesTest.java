@@ -39,7 +39,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void everyVariableAndKeyIsInTheCatalog() throws IOException {
+    void deploymentFilesUseOnlyKnownConfigurationKeys() throws IOException {
         Set<String> names = find(
                 "(MUSTER_[A-Z_]+|(?<![\\w/-])muster(\\.[a-z][a-z-]*)+)",
                 FILES.resolve("Dockerfile"),
@@ -54,7 +54,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void everyMetricExistsOnARunningNode() throws IOException {
+    void everyMetricInTheAlertsAndTheDashboardExistsOnARunningNode() throws IOException {
         Set<String> names =
                 find("(muster_[a-z_]+)", FILES.resolve("alerts.yaml"), FILES.resolve("grafana-dashboard.json"));
         // MetricsCatalogRealTimeTest compares the page's catalog with a whole cluster.

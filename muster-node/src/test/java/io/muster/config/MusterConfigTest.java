@@ -393,7 +393,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void aSingleObserverAndAnUnusedPriorityCauseWarnings() {
+    void leadershipSettingsThatCannotWorkOrHaveNoEffectCauseWarnings() {
         MusterConfig.Reading reading =
                 read("muster.leadership.preference", "observer", "muster.leadership.priority", "5");
         assertNotNull(reading.orThrow());
@@ -421,7 +421,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void aSegmentThatCannotHoldTheLargestCommandNamesBothKeys() {
+    void aSegmentSizeTooSmallForTheCommandSizeGivesAnErrorThatNamesBothSettings() {
         assertTrue(read("muster.log.segment-size", "32KiB", "muster.limits.command-size", "7KiB")
                 .errors()
                 .isEmpty());
@@ -433,7 +433,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void theBuilderReportsTheSameProblems() {
+    void theNodeBuilderReportsAllConfigurationErrorsAtStart() {
         MusterNode.Builder builder = MusterNode.builder()
                 .preset(Preset.TESTING)
                 .nodeId("n9")
@@ -471,7 +471,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void anEvenNumberOfVotersIsOnlyWarnedOfIfAllPeersCanBeRead() {
+    void theWarningAboutAnEvenVoterCountIsOmittedIfThePeerListIsInvalid() {
         Map<String, String> values = new TreeMap<>(Map.of("muster.node.id", "n1", "muster.data.dir", "d"));
         values.put("muster.peers", "n1=h1:9993,n2=h2:9993");
         assertTrue(warnsOf(values, "MUSTER-1510"));

@@ -31,7 +31,7 @@ class MulticastDiscoveryTest {
     }
 
     @Test
-    void listsTheSendersOfItsClusterAfterListeningAndForgetsSilentOnes() throws IOException {
+    void discoversOnlyNodesOfItsOwnClusterAndForgetsThoseThatFallSilent() throws IOException {
         InetSocketAddress group = group();
         MusterConfig.Node self = node("ours", 1);
         try (MulticastDiscovery first = new MulticastDiscovery(group, "127.0.0.1", "lo", () -> now);

@@ -38,7 +38,7 @@ class MailboxTest {
 
     /** Guards against: calls that a failing loop has already drained are never answered. */
     @Test
-    void closeDeliversTheItemsThatAFailedDrainSkipped() {
+    void closeDeliversTheItemsLeftOverAfterTheConsumerThrewAnException() {
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 10, signal);
         for (int i = 0; i < 3; i++) {
             mailbox.offer(new Message(0, i));

@@ -143,7 +143,7 @@ final class CompactionTest {
 
     /** Truncated entries remain in older segments with their old terms, and some of those segments are removed. */
     @Test
-    void entriesThatWereReplacedBeforeTheCheckpointDoNotComeBack() {
+    void truncatedEntriesDoNotReappearAfterCompactionAndRestart() {
         SegmentedLog log = longLog();
         write(log, new Write.TruncateSuffix(1, 1, 90, 2), append(1, 90, 400, 2));
         log.force();

@@ -35,7 +35,7 @@ final class ForgottenGroupTest {
     }
 
     @Test
-    void theSegmentsOfAForgottenGroupAreReleasedAtOnce() {
+    void deletingAGroupFreesItsLogSegmentsAtOnce() {
         SegmentedLog log = longLog();
         log.forget(2);
         log.force();

@@ -187,7 +187,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void aBatchLargerThanASegmentResumesAfterAFullDisk() {
+    void aWriteThatSpansSegmentsResumesAfterDiskSpaceIsFreed() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);
@@ -263,7 +263,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void moreGroupsThanFitACheckpointAreRejected() {
+    void writingToMoreGroupsThanTheLogSupportsIsRejected() {
         SegmentedLog log = Logs.open(device);
         int max = Logs.SMALL.groupsMax();
         for (int group = 1; group <= max; group++) {

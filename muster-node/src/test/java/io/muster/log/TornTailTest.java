@@ -87,7 +87,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aFileCutAtAnyByteOfTheLastBatchesIsRefused() {
+    void openingTheLogFailsIfASegmentFileWasShortened() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
             CrashDevice disk = device.copy();
@@ -200,7 +200,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aCorruptByteInALinkOrCheckpointRecordFailsRecovery() {
+    void openingTheLogFailsIfTheMetadataAtTheStartOfASegmentIsCorrupt() {
         byte[] whole = device.bytes(SEGMENT);
         for (int batch = SegmentHeader.BYTES; batch < start(1); batch += 512) {
             for (int at = batch; at < payloadEnd(whole, batch); at++) {
@@ -232,7 +232,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU65")
-    void aBatchHeaderWithAnotherSaltIsInvalid() {
+    void aBatchHeaderIsInvalidUnderTheChecksumSaltOfAnotherSegment() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
         SegmentHeader other = new SegmentHeader(

@@ -367,7 +367,7 @@ final class BackupTest {
     }
 
     @Test
-    void aNodeWhosePeersHaveNoIdsRestoresAlone() {
+    void aBackupRestoredOnOneNodeReachesPeersThatAreConfiguredByAddressOnly() {
         restore("new2", backupOfOneTransfer());
         String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
         start(member("new", 2).peers(peers)).awaitLeader(TIMEOUT);
@@ -407,7 +407,7 @@ final class BackupTest {
     }
 
     @Test
-    void partlyRestoredConfiguredBackupIsNotMistakenForCompleteData() throws IOException {
+    void aNodeRefusesToStartOnTheDataOfAnInterruptedRestore() throws IOException {
         Path file = Files.write(directory.resolve("backup"), backupOfOneTransfer());
         Storage failing = new Storage() {
             @Override

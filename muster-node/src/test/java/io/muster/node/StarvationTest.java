@@ -99,7 +99,7 @@ class StarvationTest {
     }
 
     @Test
-    void aStarvedReaderStopsNeitherTheReadersBehindItNorTheApplier() throws Exception {
+    void aReaderWithoutACarrierThreadBlocksNeitherOtherReadsNorWrites() throws Exception {
         group.write(1L, TIMEOUT);
         var held = group.writeAsync(0L, TIMEOUT);
         assertTrue(counter.entered.await(10, SECONDS));

@@ -81,7 +81,7 @@ final class TelemetryTest extends WithCluster {
     }
 
     @Test
-    void writesAreSampledAndAReplayHasNoSpans() {
+    void onlySampledWritesAreTracedAndLogReplayIsNotTraced() {
         cluster = Cluster.of(directory, 1).with("muster.tracing.sample-every", "5");
         Cluster.Member first = cluster.start(0);
         export(first);

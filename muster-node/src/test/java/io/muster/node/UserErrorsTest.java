@@ -84,7 +84,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void aGaugeOfAStoppingReplicaIsNotReportedAsAFailure() {
+    void aGaugeThatThrowsBecauseTheNodeIsStoppingLogsNoFailure() {
         node.telemetry().gauge("late", () -> {
             throw new NotReadyException(ClusterStatus.Phase.STOPPED, "this node is stopping", null);
         });

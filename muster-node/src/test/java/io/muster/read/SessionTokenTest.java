@@ -65,7 +65,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void positionsNeverDecreaseAndRoundTripThroughText() {
+    void sessionIndexesNeverDecreaseAndRoundTripThroughText() {
         ClientSession session = ClientSession.begin();
         assertEquals("", session.text());
         assertEquals(0, session.index("default"));

@@ -58,7 +58,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void theFirstResponseGivesTheLengthAndOpensTheRequestWindow() {
+    void chunksAreRequestedInParallelOnceTheFirstResponseGivesTheSnapshotSize() {
         assertEquals(List.of(new Ask(0, 10)), asks());
         assertNull(download.content());
         answer(new Ask(0, 10));

@@ -72,7 +72,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void largeFrameWaitsForMemoryAndGivesItBack() {
+    void aLargeFrameWaitsForTheSharedMemoryBudgetAndReleasesItAfterwards() {
         MemoryBudget memory = new MemoryBudget(500_000);
         FrameReader first = new FrameReader(memory);
         FrameReader second = new FrameReader(memory);

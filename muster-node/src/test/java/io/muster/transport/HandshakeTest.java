@@ -102,7 +102,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aConnectionOpenedByTheNodeWithTheLargerKeyIsRefused() {
+    void aConnectionIsRefusedIfTheWrongNodeOfAPairOpensIt() {
         assertTrue(NodeKey.of("n7") > NodeKey.of("n1"), "chosen so");
         assertRefused(greeting("n7").hello(), DisconnectReason.WRONG_DIRECTION, "'n7'");
     }

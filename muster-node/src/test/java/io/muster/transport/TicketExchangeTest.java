@@ -141,7 +141,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void aRenewalKeepsTheConnectionAndAnExpiryCutsIt() throws Exception {
+    void renewingACredentialKeepsTheConnectionAndItsExpiryClosesIt() throws Exception {
         Attestation first = new Attestation();
         Attestation second = new Attestation();
         first.evidence = "900" + " ".repeat(60 << 10);
@@ -167,7 +167,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void aRevocationCutsTheConnectionWhileALaterAuthenticatorThrows() throws Exception {
+    void revokingACredentialClosesTheConnectionEvenIfAnotherAuthenticatorThrows() throws Exception {
         AtomicBoolean revoked = new AtomicBoolean();
         AtomicBoolean broken = new AtomicBoolean();
         LoopbackTransports.Member n1 = start(

@@ -194,7 +194,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aSnapshotChunkThatContradictsTheTotalLengthOrFoundFlagOfItsFrameIsRejected() {
+    void aSnapshotChunkThatContradictsItsFrameHeaderIsRejected() {
         byte[] good = Samples.frame("snapshot-piece");
         long total = ByteBuffer.wrap(good).getLong(33);
         assertEquals(1_048_580, total);

@@ -68,7 +68,7 @@ class DataLossScenarioTest {
 
     /** Guards against: a later leader that never met the new incarnation records the old directory id. */
     @Test
-    void aReadmittedNodeKeepsItsVoteUnderANewLeaderThatLastHeardItBeforeItsWipe() {
+    void aNewLeaderWithOutdatedPeerInformationDoesNotDemoteAReadmittedVoter() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);

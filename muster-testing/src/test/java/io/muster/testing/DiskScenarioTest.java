@@ -113,7 +113,7 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.ForceFailure.class)
-    void aLeaderStopsAfterAFailedFsyncAndItsWriteIsNotLost(DiskFaults.ForceFailure kind) {
+    void aLeaderHaltsAfterAFailedFsyncAndThePendingWriteSucceedsOnRetry(DiskFaults.ForceFailure kind) {
         SimCluster cluster = SimCluster.start(61, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -217,7 +217,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aMisdirectedWriteIsDetectedAfterLaterWrites() {
+    void aNodeRefusesToRestartAfterTheDiskHasWrittenABlockAtTheWrongOffset() {
         SimCluster cluster = SimCluster.start(66, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

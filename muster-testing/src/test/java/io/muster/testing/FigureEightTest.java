@@ -25,7 +25,7 @@ class FigureEightTest {
     private final SimNode n5 = cluster.node(5);
 
     @Test
-    void anOldEntryOnAMajorityIsNotCommittedByCounting() {
+    void anEntryOfAnEarlierTermIsNotCommittedByCountingReplicas() {
         cluster.onlyCandidate(n1);
         cluster.awaitLeading(n1);
         Caller caller = cluster.caller();

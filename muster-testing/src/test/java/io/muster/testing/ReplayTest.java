@@ -58,7 +58,7 @@ class ReplayTest {
     }
 
     @Test
-    void faultsThatAreLeftOutChangeNeitherTimesNorKindsOfTheOthers() {
+    void omittingSomeFaultsFromAReplayLeavesTheRemainingFaultsUnchanged() {
         int compared = 0;
         for (long seed = SEED; seed < SEED + 4; seed++) {
             Map<Integer, Fault> expected = new TreeMap<>();

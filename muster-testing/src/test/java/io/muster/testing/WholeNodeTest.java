@@ -37,7 +37,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("O5")
-    void aReplyToAWriteForwardedBeforeARestartIsNotMistakenForThatOfANewWrite() {
+    void aReplyToAWriteFromBeforeARestartDoesNotCompleteANewWrite() {
         SimCluster cluster = SimCluster.start(41, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -89,7 +89,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("O9")
-    void aRetryIsNotTreatedAsANewCallAfterItsSessionExpires() {
+    void aRetryAfterItsSessionHasExpiredIsNotExecutedASecondTime() {
         SimCluster cluster = SimCluster.start(46, THREE.withSessionMillis(500));
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

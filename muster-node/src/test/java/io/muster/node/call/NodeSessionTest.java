@@ -49,7 +49,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void hungCallExhaustsTheWindowAndCausesANewSession() {
+    void aNewSessionIsOpenedWhenAHungCallLeavesNoFreeSequenceNumbers() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
         long hanging = sessions.allocate().id().sequence();
@@ -66,7 +66,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void newestResultsAreKeptAfterDelivery() {
+    void mostRecentResultsStayUnacknowledgedSoThatTheirCallsCanBeRetried() {
         for (int i = 1; i <= 2 * NodeSession.KEPT; i++) {
             session.draw();
             session.resolve(i);
@@ -84,7 +84,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void idAllocatedForACallCannotBeClaimedAgain() {
+    void commandIdAlreadyUsedByACallDoesNotCountAsUnused() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSessions.Allocation drawn = sessions.allocateAndClaim();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");
@@ -93,7 +93,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void sequenceNumberCanBeClaimedOnlyAfterAllocationAndOnlyOnce() {
+    void anAllocatedSequenceNumberCanBeMarkedAsUsedExactlyOnce() {
         assertFalse(session.claim(1));
         session.draw();
         assertTrue(session.claim(1));

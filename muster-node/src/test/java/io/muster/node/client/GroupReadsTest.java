@@ -88,7 +88,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void leaseReadNeedsNoRequestToTheLoop() {
+    void leaseReadIsServedWithoutInvolvingTheEventLoop() {
         apply(3);
         lease(200, 3);
         assertEquals(3, read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));

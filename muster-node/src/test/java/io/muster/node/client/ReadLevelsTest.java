@@ -131,7 +131,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void aSessionOfAnotherClusterIsRefusedBeforeAnythingHappens() {
+    void aClientSessionFromAnotherClusterIsRejected() {
         Cluster.Member leader = cluster.leader();
         ClientSession client = ClientSession.begin();
         client.saw(new SessionToken(new UUID(1, 2), Cluster.GROUP, 1));

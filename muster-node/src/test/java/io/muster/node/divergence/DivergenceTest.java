@@ -201,7 +201,7 @@ class DivergenceTest {
     }
 
     @Test
-    void aRollingReleaseThatAddsAFieldRaisesNoAlarmAndIsComparedAfterwards() {
+    void addingAStateFieldInARollingUpgradeIsNotReportedAsDivergence() {
         startAll("muster.snapshot.entries", "100");
         for (int i = 0; i < 3; i++) {
             writeFor(Duration.ofMillis(2_500));

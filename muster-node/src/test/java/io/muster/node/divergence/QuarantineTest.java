@@ -49,7 +49,7 @@ class QuarantineTest {
     }
 
     @Test
-    void theMinorityServesNoReadsOnceAMajorityAgreesAgainstIt() {
+    void aReplicaRefusesReadsOnceItsStateDiffersFromThatOfTheMajority() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
         detector.onMessage(N2, report(0));
         assertEquals("served", state.read(() -> "served", 0));
@@ -68,7 +68,7 @@ class QuarantineTest {
     }
 
     @Test
-    void aDifferentResultFromAnEqualStateIsOnlyReported() {
+    void aReplicaWithADifferentResultButEqualStateWarnsAndKeepsServing() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
         Payload report =
                 new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY)).encode();

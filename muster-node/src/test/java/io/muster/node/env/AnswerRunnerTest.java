@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AnswerRunnerTest {
     @Test
-    void batchedCompletionsShareAThreadWithoutInheritingInterrupts() {
+    void callbacksOfOneBatchShareAThreadWithoutInheritingInterrupts() {
         Queue<Runnable> started = new ArrayDeque<>();
         AnswerRunner runner = new AnswerRunner(started::add);
         List<Boolean> interrupted = new ArrayList<>();

@@ -42,7 +42,7 @@ class CoarseParkingTest {
     }
 
     @Test
-    void getEndsOnCompletionTimeoutOrInterruptWithoutLeakingDependentStages() throws Exception {
+    void waitingForAFutureLeaksNoCallbacksAfterATimeoutOrAnInterrupt() throws Exception {
         CompletableFuture<String> future = new CompletableFuture<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<String> late = threads.submit(() -> parking.get(future, 20_000_000));

@@ -17,7 +17,7 @@ final class ContainerContextTest {
     }
 
     @Test
-    void aTaskRunsOnceIfTheServerRefusesTheContext() {
+    void aTaskStillRunsOnceIfTheApplicationServerCannotSetUpItsContext() {
         new ContainerContext(task -> {
                     throw new IllegalStateException("the application is disabled");
                 })
@@ -26,7 +26,7 @@ final class ContainerContextTest {
     }
 
     @Test
-    void aTaskRunsOnceIfTheServerFailsAfterIt() {
+    void aTaskIsNotRepeatedIfTheApplicationServerFailsToCleanUpItsContext() {
         new ContainerContext(task -> {
                     task.run();
                     throw new IllegalStateException("the context cannot be removed");

@@ -35,7 +35,7 @@ class ShortTasksTest {
     }
 
     @Test
-    void aTaskThatRanDespiteAFailedStartDoesNotRunAgain() {
+    void aTaskThatRanAlthoughStartingItsThreadThrewIsNotRetried() {
         runsDespiteFailure = true;
         tasks.run("a", () -> ran.add("a"));
         exhausted = false;

@@ -250,7 +250,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** A failure on the event loop would halt every node, again at each restart. */
     @Test
-    void failingDigestDoesNotHaltTheNode() {
+    void aNewGroupWhoseStateHashThrowsFailsWithoutHaltingTheNode() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> new Journal() {
             @Override
@@ -315,7 +315,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void groupDataIsDeletedOnlyAfterTheCatalogRecordsThatTheNodeStoppedIt() {
+    void aNodeLogsThatItHasStoppedADeletedGroupBeforeItErasesTheData() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();
@@ -371,7 +371,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Otherwise a thousand groups would publish the same event. */
     @Test
-    void memberEventsAreNotPublishedForCreatedGroups() {
+    void memberReachabilityEventsAreNotPublishedForGroupsCreatedAtRunTime() {
         start(3, 3);
         create(0);
         List<ClusterEvent> events = new CopyOnWriteArrayList<>();
@@ -411,7 +411,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** The other nodes return empty, and must not bootstrap a group that the survivor still holds. */
     @Test
-    void createdGroupIsNotBootstrappedAgainAfterForcedRecovery() {
+    void aGroupCreatedAtRunTimeKeepsItsStateAfterAForcedRecovery() {
         start(3, 3);
         assertEquals(5, add(create(0), 5));
         for (int i = 0; i < 3; i++) {

@@ -164,7 +164,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void deletionOfAGroupWithoutAQuorumCompletesWhenAllCatalogVotersHaveStoppedIt() {
+    void deletingAGroupThatHasLostItsQuorumCompletesOnceAllCurrentNodesConfirm() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 7, 8);
         order(new Delete(NAME, id));
@@ -206,7 +206,7 @@ class GroupCatalogTest {
 
     /** Otherwise a node that joined later would not know that it is an initial member of the group. */
     @Test
-    void firstEntryRecordsDirectoryIdsKnownFromOtherGroups() {
+    void aNewGroupRecordsTheKnownDataDirectoryIdsOfItsMembers() {
         members = InitialVoters.of(List.of("n1", "n2")).membership();
         order(new Create(NAME, "a", 2, 0, Map.of(NodeKey.of("n2"), 7L)));
         Membership first = Membership.decode(

@@ -60,7 +60,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void readsOfOneIterationShareAReadIndexRequest() {
+    void readsThatArriveTogetherShareOneReadIndexRequest() {
         ReadCall a = arrive();
         ReadCall b = arrive();
         gate.sendRequests(0);
@@ -75,7 +75,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD2")
-    void readThatArrivesDuringARequestWaitsForTheNextOne() {
+    void aReadDoesNotUseAReadIndexRequestSentBeforeItArrived() {
         ReadCall early = arrive();
         gate.sendRequests(0);
         ReadCall late = arrive();
@@ -173,7 +173,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void leaseReadsUseASeparateRequest() {
+    void leaseReadsAndLinearizableReadsDoNotShareAReadIndexRequest() {
         ReadCall sure = arrive();
         ReadCall cheap = arrive(ReadCall.Need.LEADER, 0);
         gate.sendRequests(0);
@@ -220,7 +220,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD6")
-    void stalenessIsMeasuredFromTheTimeOfTheRequest() {
+    void stalenessIsMeasuredFromWhenTheReadIndexWasRequested() {
         assertFalse(readLeases.known());
         arrive();
         gate.sendRequests(1_000);

@@ -36,14 +36,14 @@ class AdminRequestTest {
     }
 
     @Test
-    void fulfilledRequestNeedsNoChange() {
+    void aMembershipRequestThatIsAlreadySatisfiedProducesNoChange() {
         assertEquals(List.of(), open(WITH_LEARNER, MemberChange.add("n4", "h4:4")));
         assertEquals(List.of(), open(THREE, MemberChange.promote("n1"), MemberChange.remove("n9")));
     }
 
     /** Guards against: a witness can become the only voter, and no node can ever lead. */
     @Test
-    void witnessCannotBecomeTheOnlyVoterEvenIfTheLogLacksItsFlag() {
+    void aChangeThatWouldLeaveAWitnessAsTheOnlyVoterIsRefused() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         assertEquals(
                 2,

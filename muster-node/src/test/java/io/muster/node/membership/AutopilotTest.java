@@ -43,7 +43,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void memberReadmittedByAnotherGroupIsReadmittedWithoutARequest() {
+    void aWipedMemberThatHasRejoinedOneGroupAutomaticallyRejoinsTheOthersAsALearner() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         Membership.Member next = after(Standing.VOTER, MemberInfo.of("n2").withData(5));
@@ -52,7 +52,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void memberWithANewDirectoryIsReadmittedOnlyIfHeardFromSinceTheLastConfigurationChange() {
+    void aHandshakeOlderThanTheCurrentConfigurationDoesNotDemoteAVoterForDataLoss() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         MemberInfo other = MemberInfo.of("n2").withData(7);
@@ -64,7 +64,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void learnerIsPromotedOnlyAfterItHasLeftQuarantine() {
+    void aLearnerIsNotPromotedWhileItIsStillBarredFromVotingAfterDataLoss() {
         MemberInfo rising = MemberInfo.of("n2").withData(6).withPromotion(true);
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));

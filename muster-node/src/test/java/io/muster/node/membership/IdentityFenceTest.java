@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class IdentityFenceTest extends AdmissionFixture {
     /** Guards against: a leader removed from another group ignores the reads of replaced members. */
     @Test
-    void groupAcceptsAReadmittedMemberDespiteTheStaleLogOfAnotherGroup() {
+    void eachGroupDecidesFromItsOwnLogWhetherAWipedMemberHasRejoined() {
         assertNull(answer(5, 1, 100));
         status = status(naming(5), 3, 3);
         assertNull(answer(n2(6, 1, 101, Admission.NOTHING, 9), false));

@@ -127,7 +127,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void repeatedTransfersBackOffUntilTheWaitIsReset() {
+    void theDelayBetweenLeadershipTransfersDoublesAndResetsAfterALongQuietPeriod() {
         eager.put(N2, 2 + 1);
         LeaderPriority leaderPriority = of("normal", "0");
         long wait = 0;

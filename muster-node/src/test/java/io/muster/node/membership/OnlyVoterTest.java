@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class OnlyVoterTest extends AdmissionFixture {
     /** Otherwise it would lead a second cluster, because it knows no peer that could reject it. */
     @Test
-    void initialVoterDetectsItsDataLossFromHandshakesOfLaterMembers() {
+    void wipedFirstNodeLearnsOfItsDataLossFromNodesThatJoinedLater() {
         Hello member = n2(5, 3, 100, Admission.NOTHING, 4);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         try (LogLines log = new LogLines()) {
@@ -57,7 +57,7 @@ class OnlyVoterTest extends AdmissionFixture {
 
     /** n1 was once the only voter, was removed, and now replays the log from the start. */
     @Test
-    void nodeWithANewDataDirectoryGetsNoVoteFromTheInitialConfiguration() {
+    void aWipedNodeDoesNotRegainVotingRightsFromTheBootstrapConfiguration() {
         standsAloneWithoutAName(NodeMetadata.fresh(7, false), false);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).renewed(8), true);
         standsAloneWithoutAName(NodeMetadata.fresh(7, true), true);

@@ -122,7 +122,7 @@ class AddressBookTest {
     }
 
     @Test
-    void loggedAndConfiguredAddressesAreBothTriedIfTheyDiffer() {
+    void bothAddressesOfAPeerAreTriedIfTheLogAndTheSettingsDisagree() {
         members(InitialVoters.of(List.of("n1", "n2"))
                 .membership()
                 .with(List.of(new Membership.Change(

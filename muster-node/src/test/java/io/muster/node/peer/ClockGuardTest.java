@@ -57,7 +57,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void peerTimeFromTheHandshakeCapsTimestampsAndSkewIsLoggedOnce() {
+    void aClockFarAheadOfThePeersGetsCappedEntryTimestampsAndOneWarning() {
         error = YEAR;
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
@@ -75,7 +75,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void timestampsAreCappedImmediatelyAfterTheLeadersClockJumps() {
+    void entryTimestampsStayNearThePeerClocksWhenTheLeaderClockJumpsAhead() {
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
         guard.note(3, now() - YEAR);
@@ -87,7 +87,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void whenOneOfTwoVotersClocksJumpsEntryTimestampsStayCloseToTheOtherClock() {
+    void withTwoVotersEntryTimestampsFollowTheClockThatDidNotJump() {
         ClockGuard guard = guard(2L);
         guard.note(2, now());
         run(guard, 1_000);

@@ -9,28 +9,28 @@ import org.junit.jupiter.api.Test;
 class LocalIdentityTest extends AdmissionFixture {
     /** Quarantine would withhold the vote that an interrupted promotion needs, and no leader could lift it. */
     @Test
-    void aPeerWithAnOlderLogDoesNotQuarantineALearnerThatRestartedWithoutItsCommitIndex() {
+    void aRestartedLearnerIgnoresADataLossAccusationFromAPeerWithAnOutdatedLog() {
         status = status(naming("n1", 1), 110, 0);
         admission.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
         assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());
     }
 
     @Test
-    void rejectedNodeIsQuarantinedIfItsLogRecordsAnotherDataDirectory() {
+    void aNodeStopsVotingIfAPeerAndItsOwnLogBothShowThatItsDataWasReplaced() {
         status = status(naming("n1", 7), 110, 0);
         admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
-    void rolledBackDataDirectoryIsQuarantinedRegardlessOfTheLog() {
+    void aNodeStopsVotingIfAPeerReportsThatItsDataWasRolledBack() {
         status = status(naming("n1", 1), 110, 0);
         admission.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
-    void onlyACommittedConfigurationEndsTheQuarantine() {
+    void aNodeThatLostDataIsTrustedAgainOnlyAfterACommittedConfigurationReadmitsIt() {
         admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         status = status(naming("n1", 1), 110, 0);
         admission.tick(0);

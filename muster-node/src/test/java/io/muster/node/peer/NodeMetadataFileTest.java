@@ -54,7 +54,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void maximumNumberOfPeersFitsIntoASlot() {
+    void metadataForTheMaximumNumberOfPeersFitsIntoTheFile() {
         NodeMetadata full = FRESH;
         for (long key = 1; key <= NodeMetadata.MET_MAX; key++) {
             full = full.withPeer(key, new NodeMetadata.Met(key, key, key)).started(-key);
@@ -65,7 +65,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void damagedSlotFallsBackToTheOtherAndTwoDamagedSlotsResetTheFile() {
+    void metadataSurvivesDamageToOneCopyAndIsResetIfBothCopiesAreDamaged() {
         NodeMetadataFile file = open();
         file.write(FRESH.started(1));
         file.write(FRESH.started(1).started(2));
@@ -78,7 +78,7 @@ class NodeMetadataFileTest {
 
     /** Guards against: the only durable page is torn, and peers mistake the node for an old copy. */
     @Test
-    void durableSlotSurvivesAFailedFsyncAndALaterPowerLoss() {
+    void syncedMetadataSurvivesAFailedFsyncAndALaterPowerLoss() {
         NodeMetadata met = FRESH.started(1);
         for (int seed = 0; seed < 100; seed++) {
             CrashDevice disk = new CrashDevice();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class OldCopyTest extends WithCluster {
     /** In isolation the copy reaches the recorded start count, and could form a majority with a lagging node. */
     @Test
-    void oldCopyThatStartedInIsolationCannotHelpElectALeader() {
+    void aNodeRestoredFromAnOldDiskCopyCannotHelpElectALeader() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();

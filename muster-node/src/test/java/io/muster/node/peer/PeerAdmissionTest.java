@@ -39,7 +39,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** The start count matches, but the earlier incarnations do not. */
     @Test
-    void oldCopyThatStartedInIsolationIsDetected() {
+    void aPeerRestoredFromAnOldDiskCopyIsDetectedEvenAfterRestartsInIsolation() {
         assertNull(answer(5, 2, 102));
         assertNull(answer(n2(5, 4, 104, Admission.NOTHING, 0, 0, List.of(103L, 102L, 101L)), false));
         assertEquals(
@@ -50,7 +50,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void aMemberOfAnotherClusterWithTheSameNamesIsNotTakenForOneThatHasLostItsData() {
+    void aNodeOfAnotherClusterWithAKnownNodeIdIsRejectedAsForeignNotAsWiped() {
         assertNull(answer(5, 1, 100));
         long own = admission.info(0, null).data();
         assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Admission.NOTHING, 7, own + 1), false));
@@ -144,7 +144,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Another group has readmitted n2, but this newly started group has not. */
     @Test
-    void groupThatRecordsALostDirectoryIgnoresVotesOfThatMember() {
+    void votesOfAWipedMemberAreIgnoredUntilTheGroupReadmitsIt() {
         Message vote = new Message.VoteReply(-5, N2, N1, 5, false, 1, true);
         IdentityFence late = fence(-5);
         status = status(naming(6), 3, 3);
@@ -208,7 +208,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: the node counts neither as a member to readmit nor as a new one. */
     @Test
-    void removedNodeWithAnEmptyDirectoryMayRejoinEvenIfQuarantined() {
+    void aRemovedAndWipedNodeMayJoinAgainAsANewMember() {
         admission.asked(n2(6, 1, 100, Admission.VOTER_ANEW));
         assertEquals(
                 0,
@@ -227,7 +227,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** A leader that was removed from another group has a stale configuration of that group. */
     @Test
-    void joiningNodeIsAdmittedAlthoughAnotherGroupRecordsItsOldDirectory() {
+    void aWipedNodeMayAskToJoinOneGroupWhileItIsStillAMemberOfAnother() {
         assertNull(answer(5, 1, 100));
         groups(THREE, Membership.ofVoters(N1));
         admission.asked(n2(6, 1, 101, Admission.VOTER));
@@ -239,7 +239,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a promoted node still withholds a vote that the majority needs. */
     @Test
-    void peerCountsAsQuarantinedUntilItKnowsOfItsReadmission() {
+    void aWipedPeerIsDistrustedUntilItsHandshakeStopsAskingForReadmission() {
         assertFalse(admission.peerRegistry().isQuarantined(N2));
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));
@@ -249,7 +249,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void voterThatLostAcknowledgedEntriesNeedsANewDirectoryId() {
+    void aVoterThatLostAcknowledgedEntriesIsRejectedEvenAfterARestart() {
         assertNull(answer(5, 1, 100));
         admission.peerRegistry().distrust(N2);
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 1, 100));
@@ -258,7 +258,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a member with an old configuration quarantines a readmitted node, and the quorum is lost. */
     @Test
-    void rejectedNodeStaysQuarantinedUntilItsDirectoryIsRecorded() {
+    void aNodeWithRolledBackDataDoesNotVoteUntilAConfigurationReadmitsIt() {
         long before = metadata.now().data();
         admission.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
         assertFalse(admission.identity().isQuarantined());
@@ -355,14 +355,14 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void initialVoterWhoseDirectoryNoGroupRecordsIsQuarantinedWhenAnyMemberRejectsIt() {
+    void anInitialVoterStopsVotingIfAMemberOfAnyGroupReportsItsDataLoss() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
     }
 
     @Test
-    void joinedNodeIgnoresInitialConfigurationsUntilAllGroupsRecordItsDirectory() {
+    void aNewlyJoinedNodeDoesNotTakePeersFromABootstrapConfigurationForCurrentMembers() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
@@ -374,7 +374,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** A backup may be older than all members that are left. */
     @Test
-    void rollbackReportFromAnyPeerCausesQuarantine() {
+    void aNodeStopsVotingEvenIfANonMemberReportsThatItsDataWasRolledBack() {
         status = status(Membership.ofVoters(N1), 1, 1);
         long before = metadata.now().data();
         admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
@@ -384,7 +384,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: the log reverts to the old id before the node connects, in an endless cycle. */
     @Test
-    void inMemoryNodeKeepsTheDirectoryIdOfItsReadmission() {
+    void anInMemoryNodeAcceptsAWipedPeerOnceAConfigurationHasReadmittedIt() {
         open(NodeMetadataFile.inMemory(NodeMetadata.fresh(1, false)));
         assertNull(answer(5, 0, 100));
         assertEquals(5, admission.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");

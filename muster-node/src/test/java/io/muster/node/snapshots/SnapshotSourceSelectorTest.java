@@ -95,7 +95,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void requestForAnyRecentSnapshotUsesTermZeroSoAnExactLookupFindsNothing() {
+    void aRequestForTheNewestSnapshotCannotBeMistakenForARequestForASpecificOne() {
         Snapshots.take(other.store, 1, 100, BYTES);
         Call.SnapshotAsk ask = Call.SnapshotAsk.newest(1, 5, 100);
         assertEquals(new EntryId(100, 0), ask.last());
@@ -103,7 +103,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void downloadResumesFromTheNextFollowerAfterAFailureAtAnyChunk() {
+    void aFailedSnapshotDownloadResumesFromAnotherFollowerAtAnyChunk() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 150, BYTES);
         Snapshots.take(third.store, 1, 150, BYTES);

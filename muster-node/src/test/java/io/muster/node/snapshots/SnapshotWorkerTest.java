@@ -120,7 +120,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void deletedSnapshotIsReplacedByTheLatestOffer() {
+    void aDownloadSwitchesToTheNewerSnapshotIfTheLeaderHasDeletedTheOldOne() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 5 * Snapshots.CHUNK;
@@ -156,7 +156,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void sourceCanBeReplacedAtAnyChunk() {
+    void aDownloadCanSwitchToAnotherSenderAtAnyChunkWithoutStartingOver() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         for (int pieces = 0; pieces <= 20; pieces++) {

@@ -57,7 +57,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void snapshotRecordsTheMembersAndRetainsEntriesSinceThePreviousOne() {
+    void aWitnessSnapshotRecordsTheMembershipAndKeepsTheRecentLogEntries() {
         Payload members = Membership.ofVoters(1, 2, 3).encode();
         assertEquals(List.of(), pass(1, EntryKind.CONFIG, members));
         SnapshotTask.Save head = pass(11, EntryKind.COMMAND, Payload.EMPTY).getFirst();

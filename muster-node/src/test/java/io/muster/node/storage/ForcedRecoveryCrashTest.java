@@ -99,7 +99,7 @@ class ForcedRecoveryCrashTest {
     }
 
     @Test
-    void crashLeavesTheOldClusterOrTheNewOneOrAResumableState() {
+    void aForcedRecoveryCanBeCompletedAfterACrashAtAnyStep() {
         CrashDevice before = used();
         SplittableRandom random = new SplittableRandom(7);
         int refused = 0;

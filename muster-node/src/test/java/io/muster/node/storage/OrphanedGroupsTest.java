@@ -64,7 +64,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void orphanedGroupPinsTheSharedLogUntilItIsRetired() {
+    void aGroupRemovedFromTheApplicationBlocksCompactionUntilItIsConfiguredAsRetired() {
         try (MusterNode node = start("", "a", "b")) {
             write(node, "a");
             write(node, "b");
@@ -88,7 +88,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void aStartThatIsRejectedDeletesNothing() {
+    void aStartWithAnInvalidListOfRetiredGroupsDeletesNoData() {
         try (MusterNode node = start("", "a", "b")) {
             write(node, "a");
         }

@@ -37,7 +37,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void termVoteAndVotingRestrictionSurviveACrashWhileAReplicaIsDropped() {
+    void termAndVoteSurviveACrashWhileAShardReplicaIsBeingRemoved() {
         fillAndDrop(new EntryId(9, 4));
         assertEquals(0, log.restored(SHARD).terms().lastIndex());
         log.forget(SHARD);
@@ -72,7 +72,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void aDamagedFileIsRefusedUnlessTheLogIsNew() {
+    void aCorruptPlacementFileFailsTheStartUnlessTheLogIsNew() {
         fillAndDrop(new EntryId(9, 4));
         try (LogDevice.File file = device.open("placement.state")) {
             file.write(30, ByteBuffer.wrap(new byte[] {1}));

@@ -64,7 +64,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void removedMemberOrOneThatAnnouncesNoCommandsDoesNotBlockANewCommand() {
+    void removedMembersAndMembersWithoutACommandListDoNotBlockANewCommandType() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
@@ -75,7 +75,7 @@ class CommandCompatibilityTest {
 
     /** A peer with too many commands lists none, and may have some that this leader lacks. */
     @Test
-    void leaderRefusesAnUnknownCommandWhenAPeerHasNoCommandList() {
+    void leaderStillChecksItsOwnSupportForACommandIfAPeerAnnouncesNoCommandList() {
         node.meets(3, false);
         assertNull(refusal(2));
         assertLacks("n1", 5);

@@ -64,7 +64,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void aBatchStaysOpenWhileTheDiskSyncsButNoLongerThanATick() {
+    void proposalsAreCollectedDuringAnFsyncForAtMostOneTick() {
         proposals.flush(true, 5);
         assertEquals(true, proposals.collects());
         propose(1);

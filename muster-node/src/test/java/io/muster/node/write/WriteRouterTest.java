@@ -82,7 +82,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void lateReplyForAnEarlierIncarnationCompletesNoCall() {
+    void aReplyToAWriteFromBeforeARestartDoesNotCompleteANewWrite() {
         WriteRouter before = forwarder(1_000);
         before.arrive(call(1), 0);
         long earlier = sentToken();
@@ -141,7 +141,7 @@ class WriteRouterTest {
 
     /** Guards against: a call that was never attempted reports a missing quorum instead of the full disk. */
     @Test
-    void queuedCallReportsTheRefusalOfTheCallAhead() {
+    void aWriteQueuedBehindOneRefusedForOverloadAlsoFailsAsOverloaded() {
         WriteRouter calls = forwarder(1);
         WriteCall first = call(1);
         WriteCall behind = call(2);
@@ -200,7 +200,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void storageFailureIsReportedOnlyToCallsThatWereWaiting() {
+    void aStorageFailureOfTheLeaderIsNotReportedToWritesSubmittedLater() {
         WriteRouter calls = forwarder(1);
         WriteCall first = call(1);
         WriteCall behind = call(2);

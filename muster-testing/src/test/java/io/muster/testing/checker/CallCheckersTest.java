@@ -68,7 +68,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O1")
-    void detectsAValueOrReplyWithoutARequest() {
+    void detectsAWriteThatIsAppliedOrReadAlthoughNoClientSubmittedIt() {
         breaks("O1", () -> new ClientOracle(NoPhantom::new).executed(NODE, 5, 101, true, 0));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).failedForGood(101));
         breaks("O1", () -> new ClientOracle(NoPhantom::new).abandoned(101));
@@ -111,7 +111,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O5")
-    void detectsAWrongPreviousValue() {
+    void detectsAWriteThatReportsTheWrongOverwrittenValue() {
         ClientOracle oracle = twoWrites(PredecessorTrue::new);
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));

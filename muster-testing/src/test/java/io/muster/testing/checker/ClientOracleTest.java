@@ -56,7 +56,7 @@ class ClientOracleTest {
 
     @Test
     @Tag("O2")
-    void detectsWritesAtOnePositionOrOutOfOrder() {
+    void detectsTwoWritesAtTheSameLogIndexAndWritesOutOfOrder() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));
@@ -80,7 +80,7 @@ class ClientOracleTest {
 
     @Test
     @Tag("O5")
-    void detectsAWrongPreviousValue() {
+    void detectsAWriteThatReportsTheWrongOverwrittenValue() {
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);
         breaks("O5", () -> oracle.executed(NODE, 9, 301, true, 101));

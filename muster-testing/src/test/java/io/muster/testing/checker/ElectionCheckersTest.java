@@ -132,7 +132,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E2")
-    void aStaleLeaderDoesNotCountAsLeaderContact() {
+    void aHeartbeatOfAnOlderTermDoesNotPreventGrantingAPreVote() {
         grants(voter(new PreVoteGrant()).gets(beat(3, 1, 1)), 2, new EntryId(2, 2));
     }
 
@@ -224,7 +224,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E6")
-    void allowsAVoterToChangeItsAnswerInANewTermOrIfItHadNotVotedYet() {
+    void allowsADifferentVoteReplyInANewTermOrBeforeAVoteIsCast() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 5, false, 7, false));
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);

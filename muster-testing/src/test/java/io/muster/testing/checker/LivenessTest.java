@@ -37,7 +37,7 @@ class LivenessTest {
 
     @Test
     @Tag("L2")
-    void allowsThreeLeaderChangesPerGroup() {
+    void reportsMoreThanThreeLeaderChangesPerGroupAsAViolation() {
         FewLeaders leaders = new FewLeaders(10, 2);
         leaders.check(10);
         leaders.check(16);

@@ -98,7 +98,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S22")
-    void detectsPendingWorkOnAnIdleLeaderUnlessItIsForAnUnreachablePeer() {
+    void detectsAnIdleLeaderWithUnacknowledgedEntriesForAReachableFollower() {
         CountersReturn checker = new CountersReturn();
         Actor node = new Actor(Actor.only(checker), 1, 3);
         node.status = leader(Status.Backlog.NONE, peer(2, 6, 0), peer(3, 9, 40));
@@ -162,7 +162,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void allowsAStateChangeByAMessageOfTheCurrentTermOrAPreVoteReplyOfAnOlderTerm() {
+    void currentTermMessagesAndPreVoteRepliesMayChangeTheReplicaState() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
     }

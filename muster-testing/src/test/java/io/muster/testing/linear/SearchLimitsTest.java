@@ -101,7 +101,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void aViolationTakesPrecedenceOverAnUndecidedKey() {
+    void aViolationOnOneKeyIsReportedEvenIfTheSearchOnAnotherKeyGivesUp() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(ok(i, i, 1_000, Action.of("append", "a", "e" + i)));

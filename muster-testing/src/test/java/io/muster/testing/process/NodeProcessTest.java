@@ -75,7 +75,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void printedReturnsTheOutputSinceTheLastStartAndTailAlsoReturnsEarlierOutput() {
+    void processOutputIsAvailableBothForTheLatestRunAndForAllRuns() {
         NodeProcess node = node("echo life $$");
         node.start();
         assertTrue(node.ended(PATIENCE));

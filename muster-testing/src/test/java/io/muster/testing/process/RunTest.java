@@ -140,7 +140,7 @@ class RunTest {
     }
 
     @Test
-    void aWorkloadThatIsAlwaysDeclinedFailsTheRun() {
+    void theRunFailsIfNoCallOfAWorkloadSucceeds() {
         AssertionError failure = assertThrows(
                 AssertionError.class,
                 () -> run(Fault.NONE, List.of(new Calm()), List.of(new Writes(), new Mistyped())));

@@ -294,7 +294,7 @@ class SimDiskTest {
     }
 
     @Test
-    void onlyWritesFollowedByALaterFsyncAreChosenForDamage() {
+    void faultInjectionCorruptsOnlyWritesThatALaterFsyncHasFollowed() {
         LogDevice.File file = durable(SEGMENT);
         SplittableRandom random = new SplittableRandom(3);
         assertTrue(disk.damage().proven(random).isEmpty());
@@ -312,7 +312,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aWriteOverwrittenByTheLastBatchIsNotChosenForDamage() {
+    void faultInjectionNeverCorruptsBytesOfTheLastSyncedWrite() {
         LogDevice.File file = durable(SEGMENT);
         file.write(4096, bytes(1024, 1));
         file.force();
@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void theNewestLogWriteIsNotChosenForCorruptionEvenAfterASegmentFooterIsErased() {
+    void erasingASegmentFooterDoesNotExposeTheNewestWriteToFaultInjection() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);
