@@ -49,8 +49,9 @@ public final class AutoRepair implements StartupPhase {
     private long askedAt;
 
     /**
-     * Prepares to ask the peers whether the cluster runs without this node, which must be true before the damaged data
-     * is moved aside. {@code discovery} supplies further peer addresses, and is null if none is configured.
+     * Creates the startup phase for a node whose data is damaged. The phase asks the peers whether a majority of the
+     * voters is running without this node, and only then moves the damaged data aside. {@code discovery} supplies
+     * further peer addresses, and is null if discovery is not configured.
      */
     public AutoRepair(
             MusterConfig config,

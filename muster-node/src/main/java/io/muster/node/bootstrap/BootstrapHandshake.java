@@ -30,7 +30,10 @@ public final class BootstrapHandshake implements HandshakePolicy {
         this.environment = environment;
     }
 
-    /** Returns whether the node must join an existing cluster. A learner must, because all initial members vote. */
+    /**
+     * Returns whether the node may only join an existing cluster, and may not help to bootstrap a new one. This is
+     * always true for a learner, because all initial members of a cluster are voters.
+     */
     public static boolean joins(MusterConfig config) {
         return config.membership().join() || !config.membership().votes();
     }

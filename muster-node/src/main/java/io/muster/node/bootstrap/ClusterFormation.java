@@ -34,13 +34,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class ClusterFormation implements StartupPhase {
-    /** The pause between probes of the same node, which may have joined a cluster meanwhile. */
+    /**
+     * The interval at which each peer is asked again for its identity. The question is repeated because the peer may
+     * have joined a cluster since its last answer.
+     */
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
     /** An answer expires after this time, because another node may have taken over the address. */
     private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** After this many election timeouts without a change, addresses that do not answer count as stale. */
+    /**
+     * The number of election timeouts to wait before discovered addresses that do not answer may be ignored. The wait
+     * starts again whenever the list of addresses or the set of answering peers changes.
+     */
     private static final int STALE_AFTER_TIMEOUTS = 5;
 
     private final MusterConfig config;
@@ -170,7 +176,9 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     /**
-     * Returns whether to ignore the addresses that do not answer. They must be a minority, or two clusters could form.
+     * Returns whether the cluster may be bootstrapped without the discovered addresses that have not answered for some
+     * time. The known initial voters must be a majority of all listed nodes. Otherwise both sides of a network
+     * partition could bootstrap a cluster.
      */
     private boolean mayIgnoreSilentAddresses() {
         long patience = STALE_AFTER_TIMEOUTS * config.timing().electionTimeout().toNanos();
@@ -183,8 +191,8 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     /**
-     * Returns whether discovery has returned this node's own address. A discovery file is exempt, because it lists all
-     * peers at once.
+     * Returns whether this node itself is among the addresses that discovery has found. If discovery reads a file, any
+     * successful lookup is enough, because a file lists all peers from the start.
      */
     private boolean isListed() {
         return lookedUp

@@ -26,10 +26,13 @@ public final class PeerSurvey implements Transport.Receiver {
     private PeerSurvey() {}
 
     /**
-     * Waits until each peer has answered or its connection has failed, at most for the handshake timeout.
+     * Connects to each configured peer and asks which cluster the peer belongs to. Blocks until every peer has answered
+     * or failed to connect, or until the handshake timeout expires.
      *
-     * @param transports opens a transport on a free port. Each peer gets its own, whose counters show a failed dial
-     * @return the cluster of each peer that has one, by node id; an unknown one if the peer waits to restore a backup
+     * @param transports opens a new transport on a free port. A failed connection is detected from the statistics of
+     *     the whole transport, so a separate transport is opened for each peer
+     * @return the cluster ids by node id. A peer that is waiting to restore a backup maps to {@link ClusterId#UNKNOWN}.
+     *     Other peers without a cluster are omitted
      */
     public static Map<String, ClusterId> run(
             MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {

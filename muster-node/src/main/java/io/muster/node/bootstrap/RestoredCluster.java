@@ -40,8 +40,11 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Returns the cluster ids to reject: {@code others} and, if {@code own} was restored from a backup, the id that the
-     * same peers would compute without one.
+     * Returns the ids of the clusters whose nodes this node must reject in a handshake. The result always contains
+     * {@code others}.
+     *
+     * <p>If this node's cluster, {@code own}, was restored from a backup, the result also contains the id that the
+     * configured peers would get by bootstrapping an empty cluster.
      */
     public List<ClusterId> abandoned(ClusterId own, List<ClusterId> others) {
         return matches(own) ? Stream.concat(others.stream(), Stream.of(empty())).toList() : others;
@@ -117,8 +120,11 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Checks that this node may join a running cluster instead of restoring its backup. A backup named by {@code
-     * muster.restore.from} never prevents joining, because the key may be left over from an earlier restore.
+     * Checks that this node, which holds a backup, may join a running cluster instead of restoring the backup. Throws
+     * {@link BackupException} if the running cluster was not restored from the same backup.
+     *
+     * <p>If the backup is configured with {@code muster.restore.from}, a mismatch only logs a warning, because the
+     * setting may be left over from an earlier restore.
      */
     void checkJoin(StagedBackup backup, ClusterId running) {
         if (isFrom(backup, running)) {

@@ -91,7 +91,8 @@ public final class CallFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Parks until the outcome is settled and completes the future on this thread, unless another thread already waits.
+     * Waits up to {@code nanos} for the call's result, and then completes the future on the current thread. Only one
+     * thread can wait in this way. If another thread is already waiting, this method returns immediately.
      */
     private void await(long nanos) throws InterruptedException {
         if (isDone()) {
@@ -161,7 +162,8 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    // Completes the future and wakes the waiting thread, which would otherwise miss a completion by user code.
+    // Completes the future, and unparks the thread that is blocked in {@link #get} or {@link #join}, if any. Without
+    // this override, that thread would stay parked when user code completes the future directly.
 
     @Override
     public boolean complete(@Nullable T value) {

@@ -58,8 +58,10 @@ public final class CallLimiter {
     }
 
     /**
-     * Admits a call, waiting for capacity unless {@code muster.limits.when-full} forbids that. The limit on calls in
-     * flight also bounds the waiting callers; further ones are refused at once.
+     * Reserves capacity for a call. If the node is at its limit, waits for capacity unless {@code
+     * muster.limits.when-full} forbids waiting.
+     *
+     * <p>At most {@code muster.limits.queue} callers may wait at a time. Any further caller is rejected immediately.
      *
      * @param deadline the monotonic time in nanoseconds at which to stop waiting
      * @return null if the call is admitted and must {@link #leave}, otherwise the refusal

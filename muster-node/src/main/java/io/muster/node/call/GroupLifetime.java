@@ -32,8 +32,10 @@ public final class GroupLifetime {
     }
 
     /**
-     * Fails a queued call if the group was deleted before the event loop took the call. A call that the loop has taken
-     * may be in a log, so only the loop can decide its outcome.
+     * Fails a write if the group has been deleted and the event loop has not yet taken the write from its queue.
+     *
+     * <p>A write that the event loop has already taken may have been appended to a log. Such a write is left alone,
+     * because only the event loop can determine its outcome.
      */
     public void answer(WriteCall call) {
         if (over && call.order == 0) {

@@ -73,8 +73,8 @@ public final class LockedSection {
     }
 
     /**
-     * Starts an asynchronous call. If this thread is running user code that blocks a group, the call is deferred until
-     * the outermost {@link #leave}.
+     * Starts an asynchronous call and returns its future. If the current thread is inside state machine code, such as a
+     * command or a query, the call is not sent until that code has finished with the outermost {@link #leave}.
      */
     public static <T extends @Nullable Object> CompletableFuture<T> start(
             NodeEnvironment environment, Supplier<CompletableFuture<T>> call) {
@@ -87,7 +87,14 @@ public final class LockedSection {
         return future;
     }
 
-    /** The future of a deferred call, or a stage that depends on it. */
+    /**
+     * The future returned for an asynchronous call that is made from inside state machine code, such as a command or a
+     * query.
+     *
+     * <p>The call is not sent until the state machine code returns, so waiting for the future inside that code would
+     * deadlock. Such a wait fails the call with {@link ReentrantCallException} instead. Stages derived from this future
+     * behave in the same way.
+     */
     private static final class Deferred<T extends @Nullable Object> extends CompletableFuture<T> {
         private final LockedSection section;
         private final Deferred<?> root;

@@ -49,7 +49,8 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
     }
 
     /**
-     * Asks the leader to send its commit index promptly, because a caller on another node waits for an applied entry.
+     * Asks the leader to send its commit index to the followers promptly. The leader has applied an entry, and a caller
+     * on a follower is waiting for the follower to apply the same entry.
      */
     public static final class CommitAwaited extends LoopEvent {
         public CommitAwaited(int group) {

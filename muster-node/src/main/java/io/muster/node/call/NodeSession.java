@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeSession {
     /**
-     * The maximum span of unanswered sequence numbers. Replicas keep results for a larger span, so they never discard
-     * the result of an unanswered call.
+     * The maximum distance between the oldest unanswered sequence number of a session and the newest number. Replicas
+     * cache the results of more commands than this for deduplication, so they never discard the result of an unanswered
+     * call.
      */
     public static final int WINDOW = 1 << 15;
 
@@ -47,9 +48,10 @@ public final class NodeSession {
 
     private final AtomicLong next = new AtomicLong(1);
     private final AtomicLong floor = new AtomicLong(1);
-    // A ring buffer of sequence numbers, stored negative while in use and positive once answered. Only a newer number
-    // may overwrite a slot, so a late duplicate cannot mark another call as answered. Its blocks are allocated on first
-    // use, because a node may have many idle groups.
+    // A ring buffer that records which calls have been answered. The slot for sequence number {@code n} holds {@code
+    // -n} while the call is in flight, and {@code n} once the call is answered. ¶ An older number never overwrites a
+    // newer one, so a late duplicate answer cannot affect a later call in the same slot. The buffer is allocated in
+    // blocks on first use, to save memory on a node with many idle groups.
     private final AtomicReferenceArray<@Nullable AtomicLongArray> slots = new AtomicReferenceArray<>(WINDOW / BLOCK);
 
     NodeSession(long id) {
@@ -94,7 +96,8 @@ public final class NodeSession {
     }
 
     /**
-     * Claims a sequence number for its first use, which proves that no command was sent with it before.
+     * Marks a sequence number as used. If this method returns true, no command has been sent with the number before, so
+     * the call is not a retry.
      *
      * @return false if the number was used before or is outside the window
      */
@@ -106,8 +109,8 @@ public final class NodeSession {
     }
 
     /**
-     * Advances {@link #ackBelow} to the lowest unanswered sequence number, but not into the newest {@link #KEPT}
-     * numbers.
+     * Advances {@link #ackBelow} past the calls that have been answered, which lets the replicas discard the cached
+     * results of those calls. The newest {@link #KEPT} sequence numbers always stay unacknowledged.
      */
     public void advance() {
         long at = floor.get();

@@ -55,8 +55,10 @@ public final class NodeSessions {
     }
 
     /**
-     * Records that a write was refused before it reached the event loop. If the caller may retry, the command id is
-     * queued for {@link #takeRefused} and stays reserved. Otherwise, or if that queue is full, the id is released.
+     * Handles the command id of a write that was rejected before it reached the event loop.
+     *
+     * <p>If the write is retryable, the id stays reserved so that the caller can use it again, and is queued for {@link
+     * #takeRefused}. If the write is not retryable or the queue is full, the id is released immediately.
      */
     public void refused(@Nullable NodeSession session, CommandId id, boolean retryable) {
         if (session != null && !(retryable && refused.offer(new Allocation(session, id)))) {
@@ -65,8 +67,8 @@ public final class NodeSessions {
     }
 
     /**
-     * Removes the queued command ids of refused, retryable writes, and passes each to {@code scheduler}, which must
-     * release it later.
+     * Drains the queue of command ids that are kept reserved in case a rejected write is retried. Each id is passed to
+     * {@code scheduler}, which must arrange for the id to be released later.
      */
     public void takeRefused(Consumer<Allocation> scheduler) {
         for (Allocation next = refused.poll(); next != null; next = refused.poll()) {

@@ -7,18 +7,31 @@ import org.jspecify.annotations.Nullable;
 public final class ReadCall extends Request {
     /** The condition that a read waits for. */
     public enum Need {
-        /** A quorum confirms the commit index after the read has arrived, and this node applies that index. */
+        /**
+         * The read uses Raft's ReadIndex protocol. It waits until a quorum has confirmed the leader's commit index
+         * after the read arrived, and until this node has applied the log up to that index.
+         */
         QUORUM,
-        /** Like {@link #QUORUM}, but only sets {@link #commitIndex} and does not wait until it is applied. */
+        /**
+         * The read waits only until a quorum has confirmed the leader's commit index, which is then stored in {@link
+         * #commitIndex}. The read does not wait for this node to apply the log.
+         */
         COMMIT_INDEX,
-        /** Like {@link #QUORUM}, but a leader with a lease may answer alone. */
+        /**
+         * The read waits until this node has applied the log up to the leader's commit index. A leader that holds a
+         * valid lease may supply that index without contacting a quorum.
+         */
         LEADER,
         /**
-         * This node applies the index that the client's session has seen. If that index is not known to be committed,
-         * the quorum is asked, which is faster than the next heartbeat and detects a forged token.
+         * The read waits until this node has applied the log up to the index in the client's session token.
+         *
+         * <p>If this node does not know that the index is committed, it sends a ReadIndex request. The request is
+         * faster than waiting for the next heartbeat, and it also exposes a token with a forged index.
          */
         SEEN,
-        /** This node applies a given index. */
+        /**
+         * The read waits until this node has applied the log up to {@link ReadCall#index}. No other node is contacted.
+         */
         INDEX
     }
 
@@ -32,7 +45,7 @@ public final class ReadCall extends Request {
     /** Why the last read-index request failed, or null. Only the event loop uses it. */
     public @Nullable MusterException refusal;
 
-    /** The answer to {@link Need#COMMIT_INDEX}. */
+    /** The commit index that a quorum has confirmed. It is set as the result of a {@link Need#COMMIT_INDEX} read. */
     public volatile long commitIndex;
 
     public ReadCall(int group, Need need, long index, CallFuture<Boolean> mayRun, long deadline) {

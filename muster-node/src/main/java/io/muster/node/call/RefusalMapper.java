@@ -62,7 +62,10 @@ public final class RefusalMapper {
                 id);
     }
 
-    /** Returns the rejection of bytes that are not a valid command in any release. */
+    /**
+     * Returns the exception for a write whose bytes are malformed, so that no version of the software could decode them
+     * as a command.
+     */
     public static CommandRejectedException noCommand(@Nullable CommandId id) {
         return new CommandRejectedException(
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);

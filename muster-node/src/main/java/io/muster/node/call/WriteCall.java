@@ -30,7 +30,8 @@ public final class WriteCall extends Request implements Waiter {
     public volatile @Nullable NodeSession session;
 
     /**
-     * Whether the id was allocated for this call, and so may be replaced while the call has certainly had no effect.
+     * Whether the node generated the command id, as opposed to the caller supplying it. The node may replace a
+     * generated id with a new one, as long as no attempt of the write can have taken effect.
      */
     public final boolean ownId;
 
@@ -40,8 +41,9 @@ public final class WriteCall extends Request implements Waiter {
     public final @Nullable String key;
 
     public final CallFuture<CommandResult> future;
-    // 1 once the call has ended, otherwise 0. It is set before the future completes, so that the call's capacity is
-    // released before the caller can make another call.
+    // Whether the call has ended: 1 if so, otherwise 0. ¶ The thread that sets this flag first releases the call's
+    // capacity in the {@link CallLimiter}, and only then completes the future. The capacity is therefore free again
+    // when the caller makes its next call.
     private volatile int over;
     private final @Nullable CallLimiter admission;
 
@@ -49,7 +51,10 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long order;
 
-    /** The number that matches the leader's reply to the currently forwarded attempt; 0 if none is forwarded. */
+    /**
+     * The correlation id of the request that forwarded this write to the leader, or 0 if no such request is in flight.
+     * The leader's reply carries the same id.
+     */
     @ConfinedTo("loop")
     public long token;
 
@@ -134,7 +139,10 @@ public final class WriteCall extends Request implements Waiter {
         }
     }
 
-    /** Answers the caller with a failure; its id stays reserved for a retry. On any thread. */
+    /**
+     * Fails the caller's future, and returns false if the call had already ended. The command id stays reserved, so
+     * that the caller can retry with the same id. Any thread may call this.
+     */
     public boolean fail(MusterException failure) {
         boolean first = OVER.compareAndSet(this, 0, 1);
         if (first) {

@@ -99,8 +99,10 @@ public final class GroupHandle implements Group {
     }
 
     /**
-     * Returns the cluster id to put into a group's session tokens. For a group created at run time, the group id is
-     * mixed in. A token of a deleted group then does not match a later group of the same name.
+     * Returns the cluster id to store in the session tokens that a group issues to clients.
+     *
+     * <p>A group created at run time can be deleted and created again under the same name. For such a group, the unique
+     * group id is mixed into the cluster id, so that tokens of the deleted group are not valid in the new group.
      */
     private static UUID clusterOf(GroupContext groupContext) {
         UUID cluster = groupContext.node().cluster();
@@ -155,12 +157,16 @@ public final class GroupHandle implements Group {
     }
 
     /**
-     * The command id of a call, its session if that is this node's current session, and whether the id is used for the
-     * first time.
+     * The identity of a write for deduplication. {@code session} is this node's current session, or null if {@code id}
+     * belongs to another session. {@code fresh} is true if the id has never been used, so that the write is not a
+     * retry.
      */
     private record Name(@Nullable NodeSession session, CommandId id, boolean fresh) {}
 
-    /** A write that is under way, or was refused. */
+    /**
+     * The command id and the result future of a submitted write. If the write was rejected immediately, the future has
+     * already failed.
+     */
     private record Submitted(CommandId id, CompletableFuture<CommandResult> future) {}
 
     private Submitted write(byte[] command, WriteOptions options, Entry entry) {

@@ -43,7 +43,7 @@ public final class GroupReads {
     /** How long a caller waits beyond its deadline, in case the event loop is stuck and does not fail the read. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** The session index of a read that has no session. */
+    /** The value passed in place of a client session's last seen log index when a read does not belong to a session. */
     static final long NO_SESSION = -1;
 
     private final int group;
@@ -89,11 +89,13 @@ public final class GroupReads {
         private final long maxNanos;
         private final long seen;
         private final Supplier<T> query;
-        // Whether the event loop was asked to confirm this read. It is checked only after that request has succeeded.
+        // Whether the event loop has confirmed that the local state is recent enough for this read. The flag is already
+        // set when the confirmation is requested, but is read only after the request has succeeded.
         private boolean confirmed;
         // Whether the lease expired during the read, so that the quorum must confirm it.
         private boolean outlived;
-        // Whether the read relies on a lease or a staleness bound, which must be checked again after the query.
+        // Whether the permission to read can expire, because it comes from a leader lease or a maximum staleness. If
+        // so, the expiry time is checked again after the query has run.
         private boolean ends;
         private long until;
 
@@ -169,7 +171,10 @@ public final class GroupReads {
             return left > 0;
         }
 
-        /** Asks the event loop for the confirmation or the index that this read needs. */
+        /**
+         * Submits this read to the event loop, which completes {@code mayRun} when the local state is recent enough for
+         * the read's consistency level. {@code waits} tells whether to block if the node has too many calls in flight.
+         */
         CallFuture<Boolean> ask(CallFuture<Boolean> mayRun, boolean waits) {
             if (level == Consistency.BOUNDED && confirmed && deadline - environment.nanoTime() <= 0) {
                 throw new ReadTimeoutException("no confirmation from the quorum was recent enough");
@@ -192,7 +197,11 @@ public final class GroupReads {
             return state.read(query, deadline - environment.nanoTime());
         }
 
-        /** Checks the lease or the staleness bound again after the query, because this thread may have been paused. */
+        /**
+         * Returns whether the result of the query that has just run may be given to the caller. The thread may have
+         * been paused during the query. If the leader lease has expired or the maximum staleness was exceeded
+         * meanwhile, the read must be repeated.
+         */
         boolean isStillValid() {
             if (ends) {
                 outlived = level == Consistency.LEASE && lease() == null;
@@ -222,9 +231,12 @@ public final class GroupReads {
     }
 
     /**
-     * Asks the event loop to renew a leader lease or a quorum confirmation, so that later reads need not wait. {@code
-     * proof} identifies the current lease or confirmation. It is stored in {@code renewed}, so that only the first of
-     * many readers asks.
+     * Asks the event loop to renew the leader lease, or to confirm the commit index with a quorum again, in the
+     * background. Renewing before the expiry keeps later reads from blocking.
+     *
+     * <p>Many readers may call this at once, but only the first sends a request. {@code proof} is the timestamp of the
+     * lease or confirmation that is about to expire. {@code renewed} holds the last such timestamp for which a request
+     * was sent.
      */
     private void renew(ReadCall.Need need, AtomicLong renewed, long proof) {
         long last = renewed.get();

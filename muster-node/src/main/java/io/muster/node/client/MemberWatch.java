@@ -51,8 +51,8 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
     }
 
     /**
-     * Counts the members that match the caller's predicate, and completes the future if the count is as awaited. Must
-     * run on a thread that user code may block.
+     * Counts the reachable members that match the caller's predicate, and completes the future if the count meets the
+     * caller's condition. The predicate is user code and may block, so this method must not run on the event loop.
      */
     void ask(GroupView now) {
         try {

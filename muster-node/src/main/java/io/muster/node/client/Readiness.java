@@ -48,8 +48,8 @@ public final class Readiness {
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
-    // The shards whose replica this node has lost and may be restoring. They are tracked because such a replica becomes
-    // a voter again shortly before it can serve.
+    // The shards whose local replica was lost and may still be rebuilding. A rebuilt replica becomes a voter again
+    // shortly before it can serve calls. The configuration alone would therefore make the node appear ready too early.
     private final Set<GroupStateMachine> refilling = ConcurrentHashMap.newKeySet();
 
     Readiness(NodeContext context, NodeHealth health) {
@@ -107,8 +107,11 @@ public final class Readiness {
     }
 
     /**
-     * Returns why this node is not ready for a shard without a local replica, or null if it is ready. It is not ready
-     * while a lost replica is being restored, because replacing another node then could cost the shard its quorum.
+     * Checks readiness for a shard that this node does not currently serve from a local replica. Returns the reason why
+     * the node is not ready, or null if the node is ready.
+     *
+     * <p>The node is not ready while it rebuilds a replica that it has lost. If an operator replaced a second node
+     * during that time, the shard could lose its quorum.
      */
     private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
         boolean lostData = context.peerAdmission().identity().isQuarantined()
@@ -169,8 +172,11 @@ public final class Readiness {
     }
 
     /**
-     * Returns whether a new group waits for members that still run an older release without it. Such a group counts as
-     * ready. Otherwise a rolling upgrade that waits for readiness would never reach the next node.
+     * Returns whether a new group cannot form a quorum because too many members still run an older application version
+     * that lacks the group.
+     *
+     * <p>Such a group is reported as ready. A rolling upgrade waits for each node to become ready before it upgrades
+     * the next node, so the upgrade would otherwise stall.
      */
     boolean awaitsRelease(PublishedStatus seen) {
         return seen.remote() == null

@@ -49,8 +49,8 @@ final class SessionGroup implements Group {
      * Returns the highest log index that the client has seen in this group, or 0. Throws if the client's session token
      * belongs to another cluster.
      *
-     * <p>A joining node skips that check, because it does not know its cluster id yet. The session detects the mismatch
-     * when it records the next position.
+     * <p>A node that is still joining does not know its cluster id, and so cannot check the token. A token of another
+     * cluster is then detected later, when the session records a newer log index.
      */
     private long seen() {
         SessionToken token = session.token(name()).orElse(null);
@@ -112,7 +112,10 @@ final class SessionGroup implements Group {
         return submit(typed.encode(command), WriteOptions.of(timeout)).thenApply(typed::result);
     }
 
-    /** Runs a query and records the applied index, which cannot change while the shared lock is held. */
+    /**
+     * Wraps a query, and records the applied log index of the state that the query reads. The index is exact, because
+     * queries run under a read lock that keeps entries from being applied.
+     */
     private final class RecordingQuery<T extends @Nullable Object> implements Supplier<T> {
         private final Supplier<T> query;
         private volatile long index;

@@ -78,15 +78,20 @@ public final class StatusView {
     }
 
     /**
-     * Returns whether a leader of any term had a quorum within the last 1.5 election timeouts. Earlier terms count so
-     * that nodes stay ready during a leadership transfer. Otherwise a load balancer would drop all of them at once.
+     * Returns whether the group had a leader with a quorum within the last 1.5 election timeouts.
+     *
+     * <p>The leader of an earlier term counts too. Otherwise all nodes would become unready during a leadership
+     * transfer, and a load balancer would stop sending requests to any of them.
      */
     public boolean quorum(PublishedStatus seen, long now) {
         return age(seen.quorumContact(), now)
                 <= config.timing().electionTimeout().toNanos() * 3 / 2;
     }
 
-    /** Returns the leader's id if it is confirmed: by {@link #leadingTerm} for this node, else by {@link #quorum}. */
+    /**
+     * Returns the node id of the group's leader, or null if no leader is known to have had a quorum recently. If this
+     * node has no replica of the group, returns the last reported leader, provided that the leader is reachable.
+     */
     @Nullable
     String leader(PublishedStatus seen, long now) {
         LeaderReport remote = seen.remote();
@@ -136,12 +141,15 @@ public final class StatusView {
         return reason == null ? null : reason.toString();
     }
 
-    /** Returns the status with the state's digest, which may require reading the whole state. */
+    /**
+     * Returns the group's status, including a hash of the state machine's contents. Computing the hash may require
+     * reading the whole state.
+     */
     public ClusterStatus status(String group, PublishedStatus seen, GroupStateMachine state, long now) {
         return status(group, seen, state, state.digest(), now);
     }
 
-    /** Returns the status without a digest. */
+    /** Returns the group's status without computing the hash of the state machine's contents. */
     public ClusterStatus glance(String group, PublishedStatus seen, GroupStateMachine state, long now) {
         return status(group, seen, state, new GroupStateMachine.Digest(state.applied(), 0), now);
     }

@@ -81,7 +81,8 @@ public final class Watches implements Conditions {
     }
 
     /**
-     * Returns the group's subscriptions. They are held here because callers may subscribe before the replica exists.
+     * Returns the hub that delivers the state machine's notifications to subscribers. This object owns the hub because
+     * callers may subscribe during startup, before the group's replica exists.
      */
     public NoticeHub notices() {
         return notices;

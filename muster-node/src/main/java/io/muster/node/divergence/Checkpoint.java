@@ -34,7 +34,10 @@ record Checkpoint(
         return new Checkpoint(index, from, results, state, hashes);
     }
 
-    /** Returns whether the state machine has no digest at all. */
+    /**
+     * Returns whether the state machine does not support hashing its state, which it indicates with a digest of 0. A
+     * digest that was merely skipped at this checkpoint is null instead.
+     */
     boolean lacksDigest() {
         return state != null && state == 0;
     }

@@ -25,8 +25,9 @@ final class CheckpointHistory {
     private static final int COST_RATIO = 50;
 
     /**
-     * The duration above which hashing the whole state counts as expensive, because it stalls calls noticeably. Such a
-     * state is hashed much more rarely and not between writes, unless replicas are known to differ.
+     * The time above which hashing the whole state counts as expensive, because calls stall noticeably while the hash
+     * is computed. An expensive state is hashed much less often, and only while the group receives no writes. These
+     * restrictions are lifted once the replicas are known to differ.
      */
     private static final long EXPENSIVE_NANOS = 100_000_000L;
 
@@ -34,7 +35,11 @@ final class CheckpointHistory {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** A checkpoint of this replica, with its per-entry result hashes and the peers to which those were sent. */
+    /**
+     * A checkpoint of the local replica, that is, its hashes at one log index. {@code trail} has a result hash for each
+     * entry since the previous checkpoint, and is used to find the first entry at which two replicas differ. {@code
+     * explainedTo} lists the peers that have already been sent the trail.
+     */
     record Own(Checkpoint checkpoint, ResultTrail trail, Set<Long> explainedTo) {}
 
     private final DivergenceContext context;
@@ -73,7 +78,8 @@ final class CheckpointHistory {
     }
 
     /**
-     * Records an applied entry and returns the checkpoint that falls on it, if any.
+     * Records the result hash of an entry that was just applied. If replicas compare their hashes at this entry's
+     * index, returns a new checkpoint with the local hashes. Otherwise returns null.
      *
      * @param compared whether there is a peer to compare with
      */

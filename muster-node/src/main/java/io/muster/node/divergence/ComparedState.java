@@ -21,6 +21,9 @@ public interface ComparedState {
     /** Writes the state in the format of a snapshot. */
     void save(OutputStream out) throws IOException;
 
-    /** Replaces the state by a peer's and applies the entries that follow it, without letting a reader in between. */
+    /**
+     * Replaces the local state with a peer's snapshot, and then applies the entries in {@code later}. Reads are blocked
+     * until both steps are done.
+     */
     void reinstall(InputStream snapshot, List<Entry> later) throws IOException;
 }

@@ -96,7 +96,10 @@ public final class DivergenceDetector {
         difference = null;
     }
 
-    /** Repeats the latest checkpoint for a peer that may have missed it. */
+    /**
+     * Sends this replica's latest hashes to a peer that has just connected. The peer may have missed them while it was
+     * disconnected.
+     */
     public void onConnected(long peer) {
         CheckpointHistory.Own latest = history.latest();
         if (latest != null && repair == null) {
@@ -126,8 +129,9 @@ public final class DivergenceDetector {
     }
 
     /**
-     * Advances a running repair, or takes a checkpoint of an idle state. Called about once a second. Returns whether a
-     * repair has completed.
+     * Does the periodic work, about once a second. If this replica has diverged and is being repaired, continues the
+     * download of a healthy peer's state. Otherwise, if the group is idle, hashes the state and sends the hash to the
+     * peers. Returns true if this call has completed a repair.
      *
      * @param groups how many groups share this applier
      */

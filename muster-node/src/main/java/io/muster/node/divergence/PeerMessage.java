@@ -13,13 +13,19 @@ import org.jspecify.annotations.Nullable;
  * uses, so a release without these checks ignores it.
  */
 public sealed interface PeerMessage {
-    /** The reserved call token that marks a reply as one of these messages. */
+    /**
+     * The reserved correlation id that identifies a divergence detection message. These messages are sent in the same
+     * frames as replies to forwarded calls, and no real call uses this id.
+     */
     long TOKEN = Long.MIN_VALUE;
 
     /** The hashes of the sender, which runs the given release of the application. */
     record Report(long release, Checkpoint checkpoint) implements PeerMessage {}
 
-    /** Asks for a chunk of the receiver's state as of the given index or later. Offset 0 starts a transfer. */
+    /**
+     * A diverged replica's request for one chunk of a healthy peer's serialized state. The state must include at least
+     * the entries up to log index {@code least}. A request with offset 0 starts a new transfer.
+     */
     record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
 
     /** A chunk of the sender's encoded state as of a log index. */

@@ -89,7 +89,10 @@ final class StateRepair {
         }
     }
 
-    /** Returns whether the transfer has failed so often that the replicas must be compared again. */
+    /**
+     * Returns whether all attempts to download a healthy replica's state have failed. The caller then abandons this
+     * repair and goes back to comparing hashes.
+     */
     boolean hasFailed() {
         return attempts > ATTEMPTS_MAX;
     }

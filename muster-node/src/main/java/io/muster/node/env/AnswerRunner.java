@@ -19,8 +19,8 @@ public final class AnswerRunner {
     public static final AnswerRunner PROCESS = new AnswerRunner(task -> ShortTasks.PROCESS.run(THREAD, task));
 
     private final Executor threads;
-    // The completions that wait to run. The queue needs no bound, because the number of calls in flight is limited and
-    // a blocked callback does not stop it from draining.
+    // The queued tasks, each of which completes the future of one call. The queue needs no size limit: the number of
+    // calls in flight is limited, and another thread takes over the queue if a task blocks.
     private final Queue<Runnable> answers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean spare = new AtomicBoolean();
     private final Runnable drain = this::drain;
@@ -35,16 +35,16 @@ public final class AnswerRunner {
     }
 
     /**
-     * Begins a batch of future completions, during which no thread is started for them. The caller must pass the return
-     * value to {@link #endBatch}, and must not block before that.
+     * Suspends the starting of threads until {@link #endBatch}, so that the futures of many calls can be completed on
+     * one thread. The caller must pass the return value to {@code endBatch}, and must not block in between.
      */
     public boolean beginBatch() {
         return spare.compareAndSet(false, true);
     }
 
     /**
-     * Ends a batch, and starts a thread for the completions submitted during it. {@code begun} is the value that {@link
-     * #beginBatch} returned.
+     * Resumes the starting of threads after {@link #beginBatch}, and starts a thread if futures are waiting to be
+     * completed. {@code begun} must be the value that {@code beginBatch} returned.
      */
     public void endBatch(boolean begun) {
         if (begun) {

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 public final class EventHub {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int QUEUE = 1024;
-    /** The maximum log lines per second. Thousands of groups may report at once, and logging blocks the event loop. */
+    /**
+     * The maximum number of events logged at INFO per second. Logging blocks the event loop, and thousands of groups
+     * may publish an event at the same time.
+     */
     private static final int LINES_MAX = 100;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -71,8 +74,10 @@ public final class EventHub {
     }
 
     /**
-     * Sets this node's id and the names of the groups declared at startup. The names identify the groups of Muster's
-     * built-in services, whose events share log lines.
+     * Sets this node's id and the names of the Raft groups that were declared at startup.
+     *
+     * <p>The names are used to recognize the groups of Muster's built-in services. To keep the log short, the hub logs
+     * one summary message for all of these groups instead of one message per group.
      */
     public void describe(String node, List<String> names) {
         self = node;

@@ -28,8 +28,11 @@ final class EventLines {
     private Set<String> services = Set.of();
 
     /**
-     * Selects from the given group names those of Muster's built-in services, whose events share log lines. The first
-     * group is never selected, so that one group still logs each membership change.
+     * Records which of the named Raft groups belong to Muster's built-in services. The routine events of these groups
+     * are summarized instead of being logged one by one.
+     *
+     * <p>The first group in the list is always logged in full, so that every membership change still appears in the
+     * log.
      */
     void groups(List<String> names) {
         services = names.stream()

@@ -5,8 +5,8 @@ public enum LogSpace {
     /** No shortage is known. */
     AMPLE,
     /**
-     * The current segment is nearly full. If the next cannot be allocated, the remainder is reserved for votes, terms
-     * and membership changes.
+     * The current log segment file is nearly full. If the next segment cannot be allocated, the remaining space is used
+     * only to store votes, terms and membership changes.
      */
     LOW,
     /** The log accepts no writes until another segment can be allocated. */

@@ -87,8 +87,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Returns the wall clock, which may jump. A leader stamps its time into entries, limited by {@code
-     * muster.clock.max-skew}.
+     * Returns the wall clock, which may jump. A leader uses this clock for the timestamps of log entries, subject to
+     * the limit {@code muster.clock.max-skew}.
      */
     default InstantSource clock() {
         return InstantSource.system();
@@ -134,8 +134,10 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Rethrows a failure caught from user code if the failure must end the thread. The default does nothing. The
-     * simulator overrides it to rethrow the throwable with which it simulates a crash.
+     * Lets the environment rethrow a throwable that was caught from user code. The default implementation does nothing.
+     *
+     * <p>The simulator simulates a crash by throwing a special throwable, which must end the thread. The simulator
+     * therefore overrides this method to rethrow that throwable.
      */
     default void rethrowIfFatal(Throwable failure) {}
 

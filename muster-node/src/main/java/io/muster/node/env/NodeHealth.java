@@ -37,7 +37,10 @@ public final class NodeHealth {
 
     /** The failed component, the kind of storage failure if it is the log, and the message. */
     private record Failure(Part part, StorageException.Reason reason, String text, long index) {
-        /** Returns the message without the prefix that an {@link ApplyHaltedException} adds again. */
+        /**
+         * Returns the failure message without a leading {@link ApplyHaltedException} error code. The constructor of
+         * that exception adds the code itself, so the code would otherwise appear twice.
+         */
         String detail() {
             return text.startsWith(ApplyHaltedException.CODE) ? text.substring(text.indexOf(": ") + 2) : text;
         }
@@ -103,7 +106,10 @@ public final class NodeHealth {
         missing = null;
     }
 
-    /** Returns the log's free space. It is LOW only while the next segment cannot be allocated. */
+    /**
+     * Returns how much disk space the log has left. A nearly full segment is reported as {@link LogSpace#LOW} only if
+     * the next segment cannot be allocated.
+     */
     public LogSpace logSpace() {
         LogSpace seen = logSpace;
         return seen == LogSpace.LOW && missing == null ? LogSpace.AMPLE : seen;
@@ -114,9 +120,10 @@ public final class NodeHealth {
     }
 
     /**
-     * Returns the refusal of a command for lack of disk space, or null if it may be appended.
+     * Returns the exception with which to reject a command because the log is out of disk space, or null if the command
+     * may be appended.
      *
-     * @param busy whether the writes in flight could use up the last segment
+     * @param busy tells whether the writes already in flight could fill the rest of the current log segment
      */
     public @Nullable StorageException full(@Nullable CommandId id, BooleanSupplier busy) {
         Missing why = missing;
@@ -238,9 +245,10 @@ public final class NodeHealth {
     }
 
     /**
-     * Returns the exception for a local read if the node has stopped, its state machine has failed, or it is still
-     * replaying its log; otherwise null. A log failure does not prevent local reads, because the state in memory stays
-     * valid.
+     * Returns the exception with which to reject a read of the local state, or null if the read may run. A read is
+     * rejected if the node has stopped, the state machine has failed, or the log is still being replayed.
+     *
+     * <p>Reads are still allowed after a log failure, because the state in memory stays valid.
      */
     public @Nullable MusterException localReadRefusal(boolean recovered) {
         Failure seen = failure.get();

@@ -85,9 +85,11 @@ public final class NodeTelemetry implements Telemetry {
     }
 
     /**
-     * Validates the name of a new metric and returns whether it may be registered. Above the limit an application
-     * metric is refused with an exception. Muster's own metrics have a higher limit and are silently omitted above it,
-     * so that the operation that adds one does not fail.
+     * Validates the name of a new metric, and returns whether the metric may be registered.
+     *
+     * <p>The number of metrics is limited. For an application metric, this method throws when the limit is reached. For
+     * Muster's own metrics the limit is twice as high, and this method returns false instead of throwing, so that no
+     * internal operation fails because of a metric.
      */
     private boolean admit(String name, boolean counter) {
         Matcher parsed = NAME.matcher(name);
@@ -113,8 +115,8 @@ public final class NodeTelemetry implements Telemetry {
     }
 
     /**
-     * Reads a gauge, or returns -1 if it reads a replica that is unavailable because the node is recovering or
-     * stopping.
+     * Returns the value of a gauge, or -1 if the gauge throws {@link NotReadyException}. A gauge that reads replicated
+     * state throws that exception while the node is recovering or stopping.
      */
     private static long read(LongSupplier gauge) {
         try {
@@ -143,7 +145,10 @@ public final class NodeTelemetry implements Telemetry {
         return tracer;
     }
 
-    /** Returns whether any write is traced, so that hot paths can skip decoding an id. */
+    /**
+     * Returns whether tracing of writes is enabled. Callers check this first to avoid the cost of decoding a command id
+     * when nothing is traced.
+     */
     public boolean tracesWrites() {
         return sampleEvery > 0 && !spans.equals(Tracer.NONE);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NoticeHub {
     /**
-     * The maximum number of notices queued for one subscriber. If more arrive, the queue is discarded and the
-     * subscriber gets a reset, which tells it that it has missed notices.
+     * The maximum number of notifications that may be queued for one subscriber. If more arrive, the queue is
+     * discarded, and {@link Subscriber#reset} is called to tell the subscriber that notifications were lost.
      */
     static final int WAITING_MAX = 10_000;
 
@@ -35,15 +35,20 @@ public final class NoticeHub {
     // releasing the lock.
     private volatile List<Subscription> subscriptions = List.of();
     private long applied;
-    // Whether a subscriber has asked that followers learn of the commit at once. Confined to the applier.
+    // Whether a subscriber has asked the leader to send its commit index to the followers immediately. Only the applier
+    // thread uses this field.
     private boolean announce;
 
-    /** A published object and the log index of its command. */
+    /**
+     * A notification for subscribers: an object that the state machine published while applying a command, and the log
+     * index of that command.
+     */
     public record Notice(long index, Object value) {}
 
     /**
-     * The notices that commands have published up to a log index. An empty list stands for a reset, which tells the
-     * subscriber that it may have missed notices up to that index.
+     * One element of a subscriber's queue: the notifications that the state machine published while applying entries up
+     * to {@code index}. An empty list means that notifications may have been lost, and is delivered as a call of {@link
+     * Subscriber#reset}.
      */
     private record Batch(long index, List<Notice> notices) {
         int weight() {
@@ -78,16 +83,17 @@ public final class NoticeHub {
     }
 
     /**
-     * Reports applied entries. Applier only.
+     * Queues for the subscribers the notifications that the state machine published while applying a batch of entries.
+     * Only the applier thread calls this.
      *
      * @param index the last applied index
-     * @param notices what the entries since the previous report have published; copied
+     * @param notices the notifications published since the previous call; the list is copied
      */
     public void applied(long index, List<Notice> notices) {
         hand(index, notices, false);
     }
 
-    /** Returns whether a subscriber on this node needs its notices without delay. */
+    /** Returns whether any subscriber on this node is currently waiting for notifications from the state machine. */
     public boolean isAwaited() {
         List<Subscription> all = subscriptions;
         for (int i = 0; i < all.size(); i++) {
@@ -108,7 +114,10 @@ public final class NoticeHub {
         return asked;
     }
 
-    /** Reports that the state was replaced by the one at an index. Applier only. */
+    /**
+     * Tells all subscribers that the group's whole state was replaced by the state at the given log index. Only the
+     * applier thread calls this.
+     */
     public void reset(long index) {
         hand(index, List.of(), true);
     }

@@ -31,8 +31,8 @@ public final class ShortTasks {
     }
 
     /**
-     * A task that runs at most once. The guard is needed because a thread may be scheduled even though its start has
-     * thrown.
+     * A task that runs at most once. {@link Thread#start} may throw even though the thread later runs. The task is then
+     * retried on a second thread, and {@code begun} keeps it from running twice.
      */
     private record Task(String name, Runnable work, AtomicBoolean begun) implements Runnable {
         @Override

@@ -22,8 +22,9 @@ public interface StepObserver {
     void reading(int group, long index, long applied);
 
     /**
-     * Called on the reader's thread when a read needs no request, because a lease, an earlier quorum confirmation or
-     * its session's index permits it.
+     * Called on the reading thread when a read can run immediately, without a request to the event loop. This is the
+     * case if the local state is known to be recent enough: from a leader lease, from an earlier quorum confirmation,
+     * or from the log index that the client's session requires.
      */
     void known(int group, Consistency level);
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * own pool, so that work that waits cannot delay work that is urgent.
  */
 public enum SystemThreads {
-    /** The pool for future completions, subscribers and request handlers, which do not block. */
+    /** The pool that completes futures, notifies subscribers and runs request handlers. These tasks must not block. */
     CALLBACKS("muster-callback", 8),
     /** The pool for file operations. */
     FILES("muster-files", 8),
@@ -23,8 +23,9 @@ public enum SystemThreads {
     STEPS("muster-step", 64);
 
     /**
-     * How long an idle pool thread lives. It exceeds the polling period of the services, and is short enough that
-     * threads end soon after the application.
+     * How long a pool thread may be idle before it exits. The time is longer than the polling interval of the built-in
+     * services, so threads are reused between polls. It is also short enough that the threads exit soon after the
+     * application stops.
      */
     private static final long IDLE_NANOS = 1_500_000_000L;
 
@@ -44,14 +45,17 @@ public enum SystemThreads {
     }
 
     /**
-     * Returns whether the current thread does Muster's internal work, so that the callbacks of its calls run on {@link
-     * #CALLBACKS}.
+     * Returns whether the current thread is running Muster's internal code rather than application code. If so, the
+     * futures of the thread's asynchronous calls are completed on the {@link #CALLBACKS} pool.
      */
     public static boolean callerIsSystem(NodeEnvironment environment) {
         return OWN_WORK.get() != null && environment.hasSystemThreads();
     }
 
-    /** Runs code as Muster's internal work, so that the callbacks of its calls run on {@link #CALLBACKS}. */
+    /**
+     * Runs {@code calls} with the current thread marked as running Muster's internal code. The futures of asynchronous
+     * calls made meanwhile are completed on the {@link #CALLBACKS} pool instead of on application threads.
+     */
     public static <T> T asSystem(Supplier<T> calls) {
         Boolean outer = OWN_WORK.get();
         OWN_WORK.set(true);
@@ -63,8 +67,9 @@ public enum SystemThreads {
     }
 
     /**
-     * Runs the completion of a future: on {@link #CALLBACKS} for an internal call, and otherwise on a thread for
-     * application code.
+     * Runs a task that completes a caller's future on another thread. If {@code system} is true, the caller is Muster
+     * itself and the task runs on the {@link #CALLBACKS} pool. Otherwise the task runs on a thread for application
+     * code.
      */
     public static void answer(NodeEnvironment environment, boolean system, Runnable completion) {
         if (system) {
@@ -96,8 +101,11 @@ public enum SystemThreads {
     }
 
     /**
-     * Creates the shared timer. Only the platform threads of {@link #STEPS} use it, so a starved virtual thread cannot
-     * block its lock.
+     * Creates the single-threaded executor that wakes periodic tasks when their next run is due.
+     *
+     * <p>The executor has an internal lock. A virtual thread that waits for this lock and gets no CPU time would hold
+     * up all threads queued behind it. That cannot happen here, because only the platform threads of the {@link #STEPS}
+     * pool use the executor.
      */
     private static ScheduledThreadPoolExecutor timer() {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> newThread("muster-timer", task));

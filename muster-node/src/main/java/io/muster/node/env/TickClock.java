@@ -10,7 +10,10 @@ import java.time.Duration;
  * <p>Ticks are absolute, so a delayed loop catches up with a single tick. Immutable.
  */
 public final class TickClock {
-    /** The estimated cost of one election. A node with very many groups spreads their elections by this much each. */
+    /**
+     * The estimated processing time of one election. A node with very many groups staggers their elections over a
+     * period, which grows by this time for each group beyond {@link #ELECTIONS_AT_ONCE}.
+     */
     private static final long ELECTION_NANOS = 800_000;
     /** The number of simultaneous elections that a node can finish before they time out. */
     private static final int ELECTIONS_AT_ONCE = 2_000;
@@ -19,8 +22,9 @@ public final class TickClock {
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
 
     /**
-     * How long a voter refuses votes after a heartbeat that requests a lease. It is not configurable, because the
-     * leader relies on all members using the same value.
+     * How long a voter refuses to grant votes after the leader has requested a read lease in a heartbeat. The leader
+     * computes the length of its lease from this value. All members must therefore use the same value, and it is not
+     * configurable.
      */
     public static final Duration LEASE_PROMISE = Duration.ofMillis(250);
 
@@ -40,7 +44,10 @@ public final class TickClock {
         return Math.max(0, nanos - startNanos) / tickNanos + 1;
     }
 
-    /** Returns whether the loop paused for an election timeout between two ticks. {@code before} is 0 at the start. */
+    /**
+     * Returns whether at least an election timeout has passed between two consecutive ticks of the event loop, which
+     * means that the loop was paused. Returns false if {@code before} is 0, which stands for no previous tick.
+     */
     public boolean wasPaused(long before, long next) {
         return before != 0 && next - before >= electionTicks;
     }

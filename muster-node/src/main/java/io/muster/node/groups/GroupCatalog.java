@@ -37,22 +37,25 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      * Creates a group.
      *
      * @param max the maximum number of groups
-     * @param ended the value of {@link GroupCatalog#ended()} at submission, so that a delayed command cannot recreate a
-     *     deleted group
-     * @param data directory ids from other groups, for members whose id the catalog's configuration lacks; they let a
-     *     node tell whether it was an initial member
+     * @param ended the deletion counter, {@link GroupCatalog#ended()}, as the sender saw it. The command is refused if
+     *     the counter has changed, so a delayed command cannot recreate a deleted group
+     * @param data the ids of the members' data directories by node key, as other groups have recorded them. They fill
+     *     in the ids that the catalog group's configuration lacks. A node compares the id with its own to find out
+     *     whether it is an initial member of the new group
      */
     public record Create(String name, String kind, int max, long ended, Map<Long, Long> data) implements Order {}
 
     /**
      * Deletes a group.
      *
-     * @param id keeps a delayed command from deleting a later group of the same name; 0 if unknown
+     * @param id the id of the group, or 0 if unknown. The id must match, so a delayed command cannot delete a newer
+     *     group of the same name
      */
     public record Delete(String name, int id) implements Order {}
 
     /**
-     * Reports that a member has permanently stopped a deleted group, with the newest configuration that it saw there.
+     * The command by which a node reports that it has permanently stopped its replica of a deleted group. {@code term},
+     * {@code index} and {@code members} describe the newest configuration entry that the replica had.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Left(String name, int id, long node, long term, long index, byte[] members) implements Order {}
@@ -63,9 +66,12 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         DONE,
         /** There is a group of that name and of another kind. */
         OTHER_KIND,
-        /** A deleted group of that name is still stopping. */
+        /** The group was not created, because a deleted group of the same name is still shutting down. */
         ENDING,
-        /** A group was deleted since the command was submitted. The caller must read the catalog again and retry. */
+        /**
+         * The group was not created, because some group was deleted after the create command was submitted. The caller
+         * must read the catalog again and retry.
+         */
         CHANGED,
         /** There are too many groups. */
         TOO_MANY
@@ -79,8 +85,9 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      *
      * @param id the negative id in log records and frames
      * @param deleted whether the group is deleted and only reserves its name
-     * @param members the initial configuration, or the newest one that a member reported on leaving; term and index
-     *     identify its entry
+     * @param members the encoded Raft configuration of the group. This is the initial configuration until a node
+     *     reports a newer one when stopping the deleted group. {@code term} and {@code index} identify the
+     *     configuration's log entry
      * @param left the keys of the members that have stopped the group
      */
     @SuppressWarnings("ArrayRecordComponent")
@@ -117,7 +124,10 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     private final AtomicLong ended = new AtomicLong();
     private final AtomicLong version = new AtomicLong();
 
-    /** Sets the source of the catalog group's applied configuration. Called before the first entry is applied. */
+    /**
+     * Sets the supplier of the current members of the Raft group that replicates this catalog. Each new group starts
+     * with these members. Must be called before the first entry is applied.
+     */
     public void begin(Supplier<Payload> configuration) {
         members = configuration;
     }
@@ -214,11 +224,14 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     /**
-     * Returns whether a deleted group can no longer commit writes, so that its name may be reused. This is so once the
-     * members that still run it cannot form a quorum. A newer configuration cannot have been committed unnoticed,
-     * because one of the members that have stopped the group would have reported it.
+     * Returns whether a deleted group has finished shutting down, so that its name may be reused.
      *
-     * <p>If the group has lost too many members for that, it suffices that all voters of the catalog have stopped it.
+     * <p>Each member reports when it has stopped its replica, and includes its newest configuration. The shutdown is
+     * finished when the members that have not reported are too few to form a quorum. No committed configuration can be
+     * overlooked, because every quorum then includes a member that has reported.
+     *
+     * <p>Members that have failed permanently never report. The shutdown therefore also counts as finished when all
+     * voters of the catalog's own Raft group have reported.
      */
     private boolean isOver(Listed group) {
         return Membership.decode(Payload.wrap(group.members)).electorate().blockedBy(group.left::contains)

@@ -74,7 +74,10 @@ public final class GroupReconciler {
         private EntryId configured;
 
         private Payload members;
-        /** The earliest time at which this node may report that it has left the group. */
+        /**
+         * The earliest time at which this node may report to the catalog that it has stopped its replica of the deleted
+         * group.
+         */
         private long reportAt;
 
         private CreatedGroup(String name, GroupCatalog.Listed entry) {
@@ -103,7 +106,8 @@ public final class GroupReconciler {
     private final Map<String, Supplier<CommandHandler>> kinds;
     private final TreeMap<Integer, CreatedGroup> createdGroups = new TreeMap<>();
     private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
-    // The ids of stored groups that have not been matched with the catalog yet.
+    // The ids of the dynamically created groups whose data was found on disk at startup. The set is cleared at the
+    // first comparison with the catalog, which deletes the data of the groups that no longer exist.
     private final Set<Integer> stored;
     private final long timeoutNanos;
     private @Nullable CompletableFuture<Boolean> asked;
@@ -114,8 +118,9 @@ public final class GroupReconciler {
     private Set<String> misaligned = Set.of();
 
     /**
-     * Notes which groups created at run time have data on this node, but starts none yet. {@code catalogGroup} is the
-     * Raft group that replicates {@code catalog}, the list of such groups.
+     * Creates a reconciler, which starts no group until {@link #tick} is called. The constructor only looks up which
+     * dynamically created groups have data on disk. {@code catalog} lists the groups that should exist, and {@code
+     * catalogGroup} is the Raft group that replicates the catalog.
      */
     public GroupReconciler(
             GroupFactory factory,
@@ -253,8 +258,11 @@ public final class GroupReconciler {
     }
 
     /**
-     * Returns the first entry of each new group, which is identical on all initial members. A node that joined later or
-     * has lost its data gets the entry from the leader instead.
+     * Returns the log writes that store the initial configuration as entry 1 of each new group. All initial members of
+     * a group write the same entry independently.
+     *
+     * <p>A group is skipped if this node joined later or has lost its data. The node then receives the entry from the
+     * group's leader.
      */
     private List<Write> first(List<CreatedGroup> fresh, Map<Integer, CommandHandler> runs) {
         List<Write> batch = new ArrayList<>();
@@ -401,16 +409,21 @@ public final class GroupReconciler {
         factory.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
     }
 
-    /** Frees a group's disk space. The log goes first, because a compacted log is invalid without its snapshot. */
+    /**
+     * Deletes the log and then the snapshots of a group. In the opposite order, a crash could leave a compacted log
+     * without the snapshot that it depends on.
+     */
     private void forget(int id) {
         Runnable then = () -> factory.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
         factory.loop().log().offer(new LogTask.Forget(id, then));
     }
 
     /**
-     * Changes the members of each created group that this node leads to the members of the catalog group, if they
-     * differ at two consecutive calls. They can differ because a group misses membership changes while it is being
-     * created or has no leader.
+     * Starts membership changes so that each dynamically created group that this node leads has the same members as the
+     * catalog group.
+     *
+     * <p>A group misses changes of the cluster's membership while it is being created or has no leader. A group is
+     * corrected only if its members also differed at the previous call of this method.
      */
     private void alignMembers() {
         Status model = catalogGroup.driver().snapshot().status();

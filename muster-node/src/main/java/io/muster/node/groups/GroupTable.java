@@ -28,7 +28,10 @@ public final class GroupTable {
     private volatile Map<String, Absence> absences = Map.of();
     private volatile boolean known;
 
-    /** Creates a table of the static groups, in their API order. The catalog is null if groups cannot be created. */
+    /**
+     * Creates a table that initially holds the groups declared at startup, in the order in which the API lists them.
+     * {@code catalog} is null if creating groups at run time is not enabled.
+     */
     public GroupTable(Map<String, LocalGroup> staticGroups, @Nullable GroupCatalog catalog, Set<String> kinds) {
         this.staticGroups = Collections.unmodifiableMap(new LinkedHashMap<>(staticGroups));
         this.catalog = catalog;
@@ -129,7 +132,10 @@ public final class GroupTable {
         absences = Collections.unmodifiableMap(next);
     }
 
-    /** Forgets why a deleted group could not run here, unless the record belongs to a later group of the same name. */
+    /**
+     * Removes the error message that {@link #absent} stored for a group, after the group has been deleted. Does nothing
+     * if the stored id differs, because the message then belongs to a newer group of the same name.
+     */
     void ended(String name, int id) {
         if (lacks(name, id)) {
             Map<String, Absence> next = new TreeMap<>(absences);

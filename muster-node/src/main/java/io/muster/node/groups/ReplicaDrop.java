@@ -36,8 +36,8 @@ final class ReplicaDrop {
     private volatile boolean returned;
 
     /**
-     * Starts to remove a local replica, which receives no further input from now on. {@code without} is a committed
-     * entry as of which this node is not a member of the group.
+     * Starts to remove this node's replica of a group. The replica processes no further input. {@code without}
+     * identifies a committed log entry at which the group's configuration does not include this node.
      */
     ReplicaDrop(LocalGroup group, EntryId without, NodeLoop loop, NodeStorage storage, ReplicaFloors floors, long now) {
         this.group = group;

@@ -62,9 +62,12 @@ public final class ShardDirectory {
     private long sendAt;
 
     /**
-     * Creates the directory of shard leaders and members, or returns null if every group is replicated on all nodes. In
-     * both cases it first passes the stored {@link ReplicaFloors} to the groups, so that a replica whose log was
-     * dropped does not vote too early.
+     * Creates the directory that tracks the leader and members of each shard. Returns null if no directory is needed
+     * because every group is replicated on all nodes.
+     *
+     * <p>In either case, this method first loads the voting restrictions stored in {@link ReplicaFloors} and applies
+     * them to the groups. A replica whose log was deleted has lost entries that it once acknowledged, so it must not
+     * vote until the group has admitted it again.
      */
     public static @Nullable ShardDirectory open(
             GroupFactory node, GroupTable table, Requests requests, NodeStorage storage) {
@@ -96,7 +99,10 @@ public final class ShardDirectory {
                 .count());
     }
 
-    /** Returns whether a member has placement switched on, or empty if it has not answered. Thread-safe. */
+    /**
+     * Returns whether the given member is configured to place shards on selected nodes instead of on all nodes. The
+     * result is empty if the member has not answered. Thread-safe.
+     */
     public Optional<Boolean> isEnabledOn(String member) {
         return member.equals(node.config().node().id()) ? Optional.of(true) : Optional.ofNullable(enabled.get(member));
     }

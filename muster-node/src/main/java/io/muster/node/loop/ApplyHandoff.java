@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 final class ApplyHandoff {
     /**
-     * The number of unapplied bytes above which the applier must report its progress at once, because the replica may
-     * hold back further entries until then.
+     * The size of the apply backlog, in bytes, above which the applier thread must report its progress to the event
+     * loop immediately. With a large backlog, the Raft replica may stop handing out committed entries until it receives
+     * such a report.
      */
     private static final long APPLYING_MIN = 1 << 16;
 
@@ -39,7 +40,10 @@ final class ApplyHandoff {
     }
 
     /**
-     * Wakes the applier if needed at the end of a loop iteration, and tells it whether to report its progress at once.
+     * Wakes the applier thread at the end of an event loop iteration if committed entries are queued. A follower on
+     * which nothing waits for the entries wakes the applier at most once per tick.
+     *
+     * <p>If reads are waiting or the backlog is large, the applier is also told to report its progress immediately.
      */
     void finish(boolean leads, boolean readsWait, long unappliedBytes) {
         boolean awaited = readsWait || unappliedBytes > APPLYING_MIN;

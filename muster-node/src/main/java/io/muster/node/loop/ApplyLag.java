@@ -9,8 +9,8 @@ import java.util.Deque;
 @ConfinedTo("loop")
 public final class ApplyLag {
     /**
-     * The resolution of the lag. Commits that are less than 1/GRAIN of the current lag apart share one queue element,
-     * which bounds the queue to a few hundred.
+     * The precision of the measured lag. Two commits are merged into one record if the time between them is at most the
+     * current lag divided by this value. Merging keeps the queue of unapplied commits to a few hundred records.
      */
     private static final int GRAIN = 16;
 
@@ -19,11 +19,15 @@ public final class ApplyLag {
     // Unapplied commits, oldest first. They remain valid when the leader changes.
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
-    // The last tick at which this node counts as out of contact with the leader, or {@link #IN_CONTACT}.
+    // The tick up to which messages from the leader are considered stale, after a process pause or a loss of quorum.
+    // The value is {@link #IN_CONTACT} in normal operation.
     private long awayUntil = IN_CONTACT;
     private long owed;
 
-    /** Unapplied entries up to an index, and the time at which the first was known to be committed. */
+    /**
+     * A range of committed entries that this node has not applied yet. The range ends at log index {@code upTo}. {@code
+     * since} is the time at which this node learned that the first entry of the range was committed.
+     */
     private record Missing(long upTo, long since) {}
 
     /**
@@ -43,9 +47,12 @@ public final class ApplyLag {
     }
 
     /**
-     * Clears a heartbeat's request to quiesce (to expect no further heartbeats) if the heartbeat may have been buffered
-     * during a process pause. A follower that obeyed the stale request would consider itself in contact with the
-     * leader, and would never learn which commits it has missed.
+     * Returns the message with its quiesce flag cleared if it is a heartbeat that may have been buffered while this
+     * process was paused. Any other message is returned unchanged.
+     *
+     * <p>The flag tells a follower that the group is idle and that no more heartbeats will come. After a pause, the
+     * flag may be out of date. A follower that trusted the flag would assume that it is still in contact with the
+     * leader, and would never learn of the commits that it missed.
      */
     Message withoutStaleQuiesce(Message message, long tick) {
         if (tick > awayUntil || !(message instanceof Message.Heartbeat beat)) {
@@ -63,7 +70,13 @@ public final class ApplyLag {
                 false);
     }
 
-    /** Records the last contact with a leader and its commit index. See {@link #update} for {@code current}. */
+    /**
+     * Records that the leader was last heard from at {@code tick}, with the commit index {@code committed}. After a
+     * loss of contact, this node must apply that index before it counts as caught up again.
+     *
+     * <p>The call has no effect unless {@code current} is true, which means that this node has applied an entry of the
+     * current term.
+     */
     void heard(long tick, long committed, boolean current) {
         if (awayUntil != IN_CONTACT && tick > awayUntil && current) {
             awayUntil = IN_CONTACT;

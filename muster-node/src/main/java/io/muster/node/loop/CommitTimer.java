@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 final class CommitTimer {
     /**
-     * An uncommitted append, or an uncommitted traced entry, with its start time. The limit on uncommitted entries
-     * bounds the number of these records.
+     * A latency measurement that started at {@code since} and ends when log index {@code index} is committed. There is
+     * one for each appended batch, and one with a span for each traced entry. The leader limits its uncommitted
+     * entries, so the number of measurements is bounded too.
      */
     private record Pending(long index, long since, Tracer.@Nullable Span span) {}
 

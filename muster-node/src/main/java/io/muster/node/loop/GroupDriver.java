@@ -135,7 +135,10 @@ public final class GroupDriver {
         steps = new ReplicaSteps(groupContext, replica, fence, effects);
     }
 
-    /** Gives the replica no further input, so that its log and state can be dropped. Writes are still forwarded. */
+    /**
+     * Stops passing input to the local Raft replica, in preparation for deleting the replica's log and state. Pending
+     * reads fail. Writes by local callers are still forwarded to the leader.
+     */
     public void freeze() {
         begin();
         steps.freeze();
@@ -213,8 +216,9 @@ public final class GroupDriver {
     }
 
     /**
-     * Returns whether writes are being held for a later batch, so that a new write need not wake the event loop.
-     * Thread-safe.
+     * Returns whether the leader is currently accumulating writes in order to append them as one batch later. If so, a
+     * caller that queues another write does not have to wake the event loop, because the write would only wait for that
+     * batch. Thread-safe.
      */
     public boolean collectsWrites() {
         return proposals.collects();
@@ -376,7 +380,11 @@ public final class GroupDriver {
         }
     }
 
-    /** Ends a loop iteration: batches its calls and executes the replica's effects. */
+    /**
+     * Completes this group's work at the end of an event loop iteration. Submits the queued writes and reads to the
+     * Raft replica in batches, and then carries out the actions that the replica requests, such as log writes and
+     * messages.
+     */
     void finish() {
         boolean more = true;
         while (more) {
@@ -401,7 +409,10 @@ public final class GroupDriver {
         busy = false;
     }
 
-    /** Returns the next tick that this group needs if no other input arrives. */
+    /**
+     * Returns the number of the next timer tick at which this group must run, assuming that no message or call arrives
+     * earlier.
+     */
     long due() {
         return calls.waits() || reads.waits() || proposals.batched() > 0 || handoff.waits()
                 ? steps.given() + 1

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class GroupScheduler {
-    /** The maximum number of ticks for which an idle group goes without a tick. */
+    /** The maximum interval, in timer ticks, between two calls of {@link GroupDriver#tick} for an idle group. */
     private static final int ROUND = 300;
 
     // All groups, sorted by id for binary search. Unlike a map lookup, the search does not box the id.
     private GroupDriver[] groups = new GroupDriver[0];
-    // The next tick that each group needs. A separate array, because every tick scans it.
+    // For each element of {@link #groups}, the timer tick at which the group must next run. The values are scanned on
+    // every tick, so they are kept in a compact array instead of in the group objects.
     private long[] due = new long[0];
     private List<GroupDriver> busy = new ArrayList<>();
     private List<GroupDriver> finishing = new ArrayList<>();
@@ -33,7 +34,8 @@ final class GroupScheduler {
     }
 
     /**
-     * Merges the added groups into the sorted array. It does so in one pass, because a node may start with thousands.
+     * Moves the newly added groups into the sorted array of all groups. A node may add thousands of groups at startup,
+     * so the array is sorted once here instead of after each addition.
      */
     private void mergeAdded() {
         if (!added.isEmpty()) {
@@ -92,7 +94,10 @@ final class GroupScheduler {
         }
     }
 
-    /** Ticks the groups that are due, and a few others in rotation. */
+    /**
+     * Delivers a timer tick to each group whose next deadline has arrived. A few other groups also receive the tick,
+     * chosen round-robin, so that idle groups can do their periodic maintenance.
+     */
     void tick(long tick) {
         mergeAdded();
         int turns = 1 + groups.length / ROUND;

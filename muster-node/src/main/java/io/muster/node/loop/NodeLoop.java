@@ -43,7 +43,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private static final int RUNS = 64;
     private static final int HELD_MAX = 1 << 12;
 
-    /** An event from the transport, buffered until the groups have received the current tick. */
+    /**
+     * A message or a connection change that the transport has reported. The event loop queues these events, and
+     * processes them only after it has advanced the groups' clocks to the current time.
+     */
     private sealed interface Arrival {
         /** Returns the key of the peer that the event concerns. */
         long peer();
@@ -71,7 +74,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** Called once a tick, on the loop. */
         void ticked(long nowNanos);
 
-        /** Returns whether a peer's messages may be processed, which requires its recorded identity to be durable. */
+        /**
+         * Returns whether the event loop may process messages from a peer. Messages from a new peer must wait until
+         * this node has stored the peer's identity on disk.
+         */
         boolean mayCount(long peer);
 
         /** Called when a probe has identified the node at an address. */
@@ -83,7 +89,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** Halts the node, for example because a replica has found a broken invariant. */
         void halt(String reason);
 
-        /** Returns the exception for a call that the closing loop refuses before it has any effect. */
+        /** Returns the exception with which to fail a call that has had no effect, when the event loop shuts down. */
         MusterException closing(@Nullable CommandId id);
     }
 
@@ -98,7 +104,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private final Consumer<LoopEvent> onEvent = this::handle;
     private final Consumer<Request> onRequest = this::handle;
     private List<Arrival> arrived = new ArrayList<>();
-    // Events of newly connected peers, held until their identity is durable.
+    // The messages and connection events of newly connected peers. They wait here until this node has stored the peer's
+    // identity on disk.
     private List<Arrival> held = new ArrayList<>();
     private List<Write> writeBatch = new ArrayList<>();
     private Mailbox<LogTask> log;

@@ -65,14 +65,17 @@ final class PendingReads {
     }
 
     /**
-     * A queue of reads that share ReadIndex requests. There is one for lease reads and one for quorum reads; the lowest
-     * bit of a request id tells them apart.
+     * A queue of reads that are confirmed together by one ReadIndex request at a time.
+     *
+     * <p>Each group has two such queues. The queue for lease reads uses odd request ids, and the queue for quorum reads
+     * uses even ids. The id in a reply therefore identifies the queue.
      */
     private final class Lane {
         private final boolean byLease;
         private List<ReadCall> fresh = new ArrayList<>();
         private List<ReadCall> asking = new ArrayList<>();
-        // The id of the first ReadIndex request of the current round. Its retries use the ids up to {@code lastId}.
+        // The id of the first ReadIndex request that was sent for the current batch of reads. Each retry gets a new id.
+        // A reply is valid for the batch if its id lies between this id and {@code lastId}.
         private long firstId;
         private long lastId;
         private long askedAt;
@@ -138,7 +141,10 @@ final class PendingReads {
         }
     }
 
-    /** Queues a read that its caller could not serve from the published state. */
+    /**
+     * Queues a read that cannot run yet. The read waits for a ReadIndex reply, or for this node to apply a given log
+     * index.
+     */
     void arrive(ReadCall call, long applied, long committed) {
         switch (call.need) {
             case QUORUM, COMMIT_INDEX -> quorum.fresh.add(call);

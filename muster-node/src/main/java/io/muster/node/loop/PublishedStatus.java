@@ -23,8 +23,10 @@ public record PublishedStatus(
         long quorumContact,
         @Nullable LeaderReport remote) {
     /**
-     * Returns a copy whose last quorum contact is no later than the given tick. This also limits an idle group without
-     * heartbeats, whose contact is otherwise assumed to continue.
+     * Returns a copy of this status with {@code quorumContact} capped at the given tick.
+     *
+     * <p>An idle group that has suspended its heartbeats has a contact tick in the future, because contact is assumed
+     * to continue. The cap cancels that assumption, for example after a process pause.
      */
     PublishedStatus heardUntil(long tick) {
         return new PublishedStatus(

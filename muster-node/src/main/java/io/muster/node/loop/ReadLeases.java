@@ -14,7 +14,8 @@ public final class ReadLeases {
      * A lease of this node, in its own monotonic time.
      *
      * @param until end of the lease
-     * @param renewAt when a reader should ask for another one, so that the next readers need not wait for it
+     * @param renewAt the time from which a reader should request a renewal, so that the lease is extended before it
+     *     expires
      * @param index the index that must be applied before a read
      */
     public record Lease(long until, long renewAt, long index) {}
@@ -60,24 +61,25 @@ public final class ReadLeases {
     }
 
     /**
-     * Returns whether this node has caught up with a quorum since it started. Until then its state may be arbitrarily
-     * old, and a read above LOCAL must wait.
+     * Returns whether, at least once since startup, this node has applied the log up to a commit index confirmed by a
+     * quorum. Until then the local state may be arbitrarily old, so reads at every consistency level except {@code
+     * LOCAL} must wait.
      */
     public boolean known() {
         return known;
     }
 
     /**
-     * Returns the latest time at which all entries committed by then are known to be applied here. Valid only if {@link
-     * #known} is true.
+     * Returns the latest monotonic time as of which the local state is known to be up to date: every entry committed
+     * before that time has been applied on this node. The value is valid only if {@link #known} returns true.
      */
     public long caughtUpAt() {
         return caughtUpAt;
     }
 
     /**
-     * Returns whether a ReadIndex request is in flight. A new read must wait for it to finish, and so need not wake the
-     * event loop.
+     * Returns whether a ReadIndex request to the quorum is in flight. The next request is not sent until the current
+     * one is answered. A caller that queues a read in the meantime therefore does not have to wake the event loop.
      */
     public boolean isRoundOpen() {
         return roundOpen;

@@ -35,7 +35,8 @@ public final class ReplicaPlacement {
     private Effect.Announce announced = new Effect.Announce(Role.FOLLOWER, 0, 0);
     private long routed;
 
-    // The configuration entry for which the result of {@link #mayVote} is cached. Every step needs that result.
+    // The id of the configuration entry for which {@link #mayVote} last computed its result. The result is cached until
+    // the configuration changes, because it is needed for every input to the Raft replica.
     private @Nullable EntryId checked;
     private boolean trusted;
 
@@ -58,9 +59,11 @@ public final class ReplicaPlacement {
     }
 
     /**
-     * Prevents this node from voting on the basis of configuration entries up to a log index. The node has dropped or
-     * lost its log since those entries, so it lacks what it acknowledged then. A negative index removes the
-     * restriction.
+     * Forbids this replica to vote until it has a configuration entry with a log index greater than {@code index}. A
+     * negative index removes the restriction.
+     *
+     * <p>This is needed after the replica's log was deleted or lost. Old configurations may still list the node as a
+     * voter, although the node no longer has the entries that it acknowledged.
      */
     public void floor(long index) {
         floor = index;
@@ -83,8 +86,11 @@ public final class ReplicaPlacement {
     }
 
     /**
-     * Returns whether this replica may vote. After its log was dropped or lost, it may vote only once a later
-     * configuration admits this data directory again, because it no longer has the entries that it acknowledged.
+     * Returns whether this replica may vote in elections.
+     *
+     * <p>A replica whose log was deleted or lost no longer has the entries that it acknowledged, so its vote would be
+     * unsafe. The replica may vote again once a newer configuration lists this node with the id of its current data
+     * directory.
      */
     boolean mayVote(Replica replica) {
         if (floor >= 0 && !replica.configuration().equals(checked)) {
@@ -101,8 +107,8 @@ public final class ReplicaPlacement {
     }
 
     /**
-     * Decides from the replica's new status whether this node serves the group locally. Returns null if it does, and
-     * otherwise the leader's newest report.
+     * Decides again whether this node can serve the group's calls from its own replica. Returns null if it can.
+     * Otherwise returns the latest {@link LeaderReport}, which names the remote leader and the members of the group.
      */
     @Nullable
     LeaderReport update(Status status, Replica replica, boolean dropping, long now) {

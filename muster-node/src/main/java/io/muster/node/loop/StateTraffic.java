@@ -27,8 +27,8 @@ final class StateTraffic {
     }
 
     /**
-     * Passes a peer's message to the applier thread, which compares replicas to detect divergence. A null payload
-     * reports that the peer has connected.
+     * Passes a peer's divergence detection message to the applier thread, which compares the state hashes of the
+     * replicas. A null payload tells the applier that the peer has just connected.
      */
     void onCheck(long peer, @Nullable Payload payload) {
         if (group.state().isCompared()) {
@@ -47,9 +47,12 @@ final class StateTraffic {
      * Passes a peer's request for a snapshot to the snapshot thread, or declines it. A replica without a usable state
      * declines all requests.
      *
-     * <p>A peer first asks for any recent snapshot. The leader declines that to save its bandwidth; if no follower has
-     * one, the peer then asks for the exact snapshot that the leader offered. While replicas differ, followers decline
-     * too, so that only the leader's state is copied.
+     * <p>A lagging peer first asks for any recent snapshot. The leader declines such a request, so that a follower
+     * bears the cost of the transfer. If no follower has a snapshot, the peer asks for the specific snapshot that the
+     * leader offered.
+     *
+     * <p>While the replicas' states are known to have diverged, followers also decline the first kind of request, so
+     * that only the leader's state is copied.
      */
     void onSnapshotRequest(long peer, Call.SnapshotAsk ask, boolean leads, boolean frozen) {
         boolean declines = leads || group.state().divergence() != null;

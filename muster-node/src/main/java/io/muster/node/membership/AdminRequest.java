@@ -77,9 +77,11 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     /**
-     * Returns the changes that are still needed after any change in progress.
+     * Compares this request with the group's configuration, and returns the membership changes that are still needed to
+     * fulfill the request. A change that is already in progress counts as done.
      *
-     * @param completed adds what handshakes have revealed about a member; the first log entry holds only ids
+     * @param completed fills in a member's details with what this node has learned from handshakes. This is needed
+     *     because the initial configuration contains only node ids
      * @throws IllegalArgumentException if it cannot be done, with the reason
      */
     List<Membership.Change> against(
@@ -133,7 +135,10 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return voters.stream().map(MemberInfo::id).sorted().toList();
     }
 
-    /** Requires a voter that is not a witness. Witnesses alone could commit entries that no voter applies. */
+    /**
+     * Throws if the given voters might all be witnesses. A witness votes but has no state machine, so a group with only
+     * witnesses as voters would commit entries that no voter applies.
+     */
     private static void requireVoterWithState(Collection<MemberInfo> voters) {
         if (voters.stream().allMatch(MemberInfo::witness)) {
             throw new IllegalArgumentException("no voter with a state would be left");

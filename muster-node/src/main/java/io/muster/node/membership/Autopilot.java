@@ -29,17 +29,18 @@ final class Autopilot {
 
     private final NodePorts node;
     private final DeadMemberCleanup dead;
-    // The configuration at the last check. The check is skipped while it and {@code peerVersion} are unchanged.
+    // The configuration that {@link #due} last examined. While neither the configuration nor the information about the
+    // peers changes, {@code due} can skip its search for membership changes.
     private Membership known = Membership.NONE;
     private long peerVersion;
     // Whether {@link #due} must look for changes again even if the configuration and the peers are unchanged.
     private boolean pending;
     private boolean keepsMembers;
-    // The time at which the leader writes the known data directory ids to the configuration, even if some members have
-    // not reported theirs.
+    // The time until which the leader waits for all members to report the ids of their data directories. After this
+    // time, the leader appends a configuration entry with the ids that it has received so far.
     private long recordIdsAt;
     private boolean awaitsIds;
-    // The configuration that was last checked for members to readmit.
+    // The configuration in which the leader last looked for members whose data directory has been replaced.
     private Membership compared = Membership.NONE;
     private long comparedSince;
 
@@ -113,8 +114,10 @@ final class Autopilot {
     }
 
     /**
-     * Adds the changes that readmit members whose new data directory other groups have already accepted. Such members
-     * no longer request readmission themselves.
+     * Adds to {@code due} the changes that readmit, as learners, members whose data directory has been replaced.
+     *
+     * <p>Normally such a member asks to be readmitted. The member stops asking once other Raft groups have accepted its
+     * new directory, so the leader of this group must detect the replacement itself.
      */
     private void again(Membership group, long now, List<Membership.Change> due) {
         if (!group.equals(compared)) {
@@ -157,7 +160,10 @@ final class Autopilot {
         }
     }
 
-    /** Admits joining nodes. Readmits members that have lost their data as learners, with their new directory id. */
+    /**
+     * Adds to {@code due} a membership change for each pending join request. A new node is added as a learner. An
+     * existing member that has lost its data becomes a learner, and the id of its new data directory is recorded.
+     */
     private void claims(Membership group, List<Membership.Change> due) {
         for (JoinRequests.Claim claim : node.peerAdmission().claims().all()) {
             long key = NodeKey.of(claim.id());
@@ -176,11 +182,12 @@ final class Autopilot {
     }
 
     /**
-     * Returns whether to append a configuration entry whose only purpose is to record the ids of the members' data
-     * directories. The initial configuration lacks these ids, and with them any member can detect that a peer has lost
-     * its data.
+     * Returns whether the leader should now append a configuration entry just to record the ids of the members' data
+     * directories. The initial configuration lacks these ids. Once they are recorded, any member can tell from a
+     * changed id that a peer has lost its data.
      *
-     * <p>While some ids are unknown, returns false for up to two election timeouts, so that one entry can record all.
+     * <p>If some members have not reported an id, this method returns false for up to two election timeouts. The delay
+     * usually lets a single entry record the ids of all members.
      */
     private boolean isWorthAnEntry(Membership group, List<Membership.Change> names, long now) {
         if (group.members().size() == 1) {
@@ -198,7 +205,11 @@ final class Autopilot {
         return worth;
     }
 
-    /** Adds newly known member details to a change, because new members need the addresses of the others. */
+    /**
+     * Returns the given membership changes, plus an update for each other member about which this node knows more than
+     * the configuration records, such as the address. A new member needs these addresses in order to reach the other
+     * members.
+     */
     List<Membership.Change> completed(Membership group, List<Membership.Change> changes) {
         List<Membership.Change> all = new ArrayList<>(changes);
         for (Membership.Member member : group.members()) {

@@ -56,7 +56,10 @@ final class DeadMemberCleanup {
                 .orElse(List.of());
     }
 
-    /** Returns whether a member is a voter, or a learner that awaits promotion, as after a readmission. */
+    /**
+     * Returns whether a member is treated as a voter when dead members are removed. This is true for voters, and for
+     * learners that are waiting to be promoted, such as a former voter that is recovering from data loss.
+     */
     private static boolean keepsPlace(Membership.@Nullable Member member) {
         return member != null
                 && (member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion());

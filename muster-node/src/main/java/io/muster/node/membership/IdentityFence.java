@@ -31,24 +31,26 @@ public final class IdentityFence {
     private Membership known = Membership.NONE;
     private long peerVersion = -1;
     private Set<Long> mismatched = Set.of();
-    // Whether the replica was last told that the group does not recognize this node's data directory.
+    // The value last sent to the Raft replica in an {@link Input.Disowned}. True means that this node must not vote,
+    // because the group's configuration does not match the node's current data directory.
     private boolean disowned;
 
     /**
      * Creates the message filter of one group, which drops the votes and acknowledgements of members whose data
      * directory was replaced.
      *
-     * @param newest supplies the newest configuration, even if uncommitted; otherwise two up-to-date members could wait
-     *     forever for a third
+     * @param newest supplies the newest configuration, even if it is not committed. If only committed configurations
+     *     counted, two up-to-date members could wait forever for a third member
      */
     public IdentityFence(int group, long self, PeerAdmission others, Supplier<Membership> newest) {
         this(group, self, others, newest, () -> true);
     }
 
     /**
-     * Creates the message filter of one group, which drops the votes and acknowledgements of members whose data
-     * directory was replaced. It also keeps this node out of elections while {@code complete} returns false, that is,
-     * while the local log may lack entries that this node has acknowledged.
+     * Creates a filter that drops the votes and acknowledgements of group members whose data directory was replaced.
+     *
+     * <p>{@code complete} tells whether the local log still has every entry that this node has acknowledged. While
+     * {@code complete} returns false, this node takes no part in elections.
      */
     public IdentityFence(
             int group, long self, PeerAdmission others, Supplier<Membership> newest, BooleanSupplier complete) {
@@ -60,9 +62,12 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns whether to accept a message. A member with a new directory is still accepted as a leader or candidate: it
-     * may have been readmitted while this node was down, and only the leader can update this node. Its log then holds
-     * the readmission and everything acknowledged before it.
+     * Returns whether an incoming Raft message may be processed. Votes and acknowledgements are dropped if the sender's
+     * data directory is not the one recorded in the configuration.
+     *
+     * <p>Vote requests and a leader's replication messages are always accepted. The sender may have been readmitted
+     * with its new directory while this node was down, and this node can learn that only from the leader. Accepting is
+     * safe, because a readmitted member's log holds every entry that was acknowledged before the readmission.
      */
     public boolean accepts(Message message) {
         return switch (message) {
@@ -82,17 +87,21 @@ public final class IdentityFence {
     /**
      * Returns whether to accept a ReadIndex or TimeoutNow message from a peer.
      *
-     * <p>If the peer was readmitted with a new data directory that some local log does not record yet, this group's
-     * configuration alone decides. Waiting for all logs could take forever, because a group that has removed this node
-     * no longer updates its log here.
+     * <p>The message is normally accepted. The exception is a peer that has a new data directory which not all groups
+     * on this node have recorded yet. That peer is accepted only if this group's configuration lists the peer with the
+     * new directory.
+     *
+     * <p>This method does not wait for the other groups. A group that has removed this node sends it no more entries,
+     * so the wait might never end.
      */
     private boolean mayAsk(long key) {
         return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
     }
 
     /**
-     * Returns whether to send a message. A node with a replaced directory or an abandoned cluster stays out of
-     * elections.
+     * Returns whether this node may send a Raft message. Only vote requests and vote replies are ever withheld. They
+     * are withheld if this node's data directory was replaced, or if the node belongs to a cluster that its peers have
+     * abandoned.
      */
     public boolean maySend(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;
@@ -100,17 +109,22 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns whether this node may vote in the group, judging by whether its log could have been lost. An empty log
-     * suggests a loss, because every initial member writes the first entry.
+     * Returns false if this node must not vote because it may have lost the group's log. Every initial member of a
+     * group writes the first log entry itself, so an empty log is a sign of data loss.
      *
-     * <p>An empty log is accepted on a node without storage. It is also accepted in a group declared at startup if this
-     * node has never lost its data, because the node may simply have joined later.
+     * <p>There are two cases in which a node with an empty log may still vote. In the first, the node runs without
+     * storage. In the second, the group was declared at startup and the node has never lost its data, so the node may
+     * simply have joined the cluster later.
      */
     private boolean began() {
         return !newest.get().members().isEmpty() || !others.hasStorage() || (group >= 0 && !others.wasQuarantined());
     }
 
-    /** Returns the input that tells the replica whether its directory is recognized, or null if that is unchanged. */
+    /**
+     * Checks whether the group's configuration matches this node's data directory, which is a condition for voting. If
+     * the answer has changed since the last call, returns an input that informs the Raft replica. Otherwise returns
+     * null.
+     */
     public Input.@Nullable Disowned takeDisowned() {
         boolean now = !knows(self);
         if (now == disowned) {

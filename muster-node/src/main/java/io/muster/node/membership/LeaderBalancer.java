@@ -68,7 +68,10 @@ public final class LeaderBalancer {
         return due;
     }
 
-    /** Counts the leaders, and begins transfers if this node has led too many for long enough. */
+    /**
+     * Counts how many of the given groups each node leads. If this node has led clearly more groups than a peer at
+     * several consecutive checks, starts to transfer the leadership of some groups to peers.
+     */
     public void check(Collection<? extends Movable> groups) {
         Map<Long, Integer> led = new HashMap<>();
         groups.forEach(group -> led.merge(group.status().leader(), 1, Integer::sum));
@@ -114,7 +117,10 @@ public final class LeaderBalancer {
         }
     }
 
-    /** Returns the voters that could take over a group of this leader at once. */
+    /**
+     * Returns the keys of the eligible, caught-up voters to which this node could transfer a group's leadership now.
+     * The list is empty if this node is not the leader or a transfer is already in progress.
+     */
     private List<Long> successors(Status status) {
         if (status.role() != Role.LEADER || status.successor() != 0) {
             return List.of();

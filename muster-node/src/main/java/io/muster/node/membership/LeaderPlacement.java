@@ -77,10 +77,12 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Returns why this leader cannot append a command now, or null if it can.
+     * Returns the exception with which to reject a command because this leader's disk is full, or null if the command
+     * can be appended.
      *
-     * <p>Other voters may have free space, so leadership rotates among them. If all are full, each leads longer than
-     * the last time, so that reads are not disturbed.
+     * <p>If the disk is full, this method also transfers leadership to the next voter in turn, which may have free
+     * space. If all disks are full, leadership keeps coming back. Transfers disturb reads, so the delay before the next
+     * transfer doubles each time.
      */
     public @Nullable MusterException full(@Nullable CommandId id, long now) {
         MusterException full = node.full(id, uncommitted);
@@ -142,8 +144,10 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Returns why leadership cannot be transferred to a node, or null if it can. A node configured never to lead would
-     * ignore the request, and writes would stall until the transfer timed out.
+     * Returns the reason why leadership cannot be transferred to the given node, or null if the transfer is possible.
+     *
+     * <p>One reason is that the node is configured never to lead. Such a node would ignore the transfer, and the group
+     * would accept no writes until the transfer timed out.
      */
     private @Nullable String whyNotLeader(long key) {
         if (key == 0) {
@@ -171,7 +175,10 @@ public final class LeaderPlacement {
                 .orElse(0L);
     }
 
-    /** Returns the next candidate in cyclic order of keys, 0 if no other node may lead. */
+    /**
+     * Returns the key of the next connected voter that may become leader, in round-robin order after the node key
+     * {@code last}. Returns 0 if there is no such voter.
+     */
     private long voterAfter(Status seen, long last) {
         return candidates(seen)
                 .map(Status.PeerStatus::peer)

@@ -36,7 +36,11 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCoordinator {
     private static final int REMOTE_MAX = 1024;
 
-    /** Receives the outcome of a request: null if it has begun or is already fulfilled, otherwise the refusal. */
+    /**
+     * A callback for the outcome of a membership change or leadership transfer request. The argument is null if the
+     * leader has started the operation or nothing needs to change. Otherwise the argument is the exception with which
+     * the request failed.
+     */
     public interface Answer extends Consumer<@Nullable MusterException> {}
 
     private final int group;
@@ -61,7 +65,8 @@ public final class MembershipCoordinator {
      *
      * @param replica takes requests, and answers with effects in the same loop iteration
      * @param batched supplies the bytes of proposals that the replica has not received yet
-     * @param seed the start of the tokens, which are negative to distinguish them from those of writes
+     * @param seed determines the first correlation id for requests that are forwarded to the leader. These ids are
+     *     negative, so they never collide with the ids of forwarded writes
      */
     public MembershipCoordinator(
             int group,
@@ -97,7 +102,10 @@ public final class MembershipCoordinator {
         return placement;
     }
 
-    /** Records the new leader. Requests sent to the old one fail as unfinished, since they may have begun. */
+    /**
+     * Records the group's current leader. If the leader has changed, all requests that were forwarded to the previous
+     * leader fail with the reason {@code UNFINISHED}, because that leader may or may not have started them.
+     */
     public void leaderIs(long key, boolean self) {
         if (key != leader) {
             disconnected(leader);
@@ -160,7 +168,10 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** Handles the leader's reply to a forwarded request. Returns false if the reply belongs to a write. */
+    /**
+     * Handles the leader's reply to a forwarded membership or leadership request. Replies to forwarded writes have the
+     * same message type. For those, this method returns false, and the caller must handle the reply.
+     */
     public boolean reply(Call.Reply reply) {
         Answer answer = sent.remove(reply.token());
         if (answer != null) {

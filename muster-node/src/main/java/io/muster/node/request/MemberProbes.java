@@ -55,8 +55,9 @@ final class MemberProbes {
     }
 
     /**
-     * Sends this node's labels to each reachable member whose probe is due, or to all of them if the labels have
-     * changed. {@code now} is in nanoseconds since this object was created.
+     * Sends a probe, which carries this node's labels and measures the round-trip time, to each reachable member that
+     * is due for one. If the labels have changed, all reachable members are probed. {@code now} is in nanoseconds since
+     * this object was created.
      */
     void poll(long now) {
         if (now - checkedAt < CHECK_NANOS) {

@@ -78,8 +78,8 @@ public final class RequestRouter {
     /**
      * Creates a router that wakes the event loop through {@code loop} when another thread sends a request.
      *
-     * @param incarnation the id of this start of the process; it seeds the request ids, so that a late response from
-     *     before a restart matches no new request
+     * @param incarnation a number that differs for each start of the process. Request ids are derived from it, so that
+     *     a late response to a request from before a restart cannot match a new request
      */
     public RequestRouter(
             NodeContext node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {
@@ -178,8 +178,11 @@ public final class RequestRouter {
     }
 
     /**
-     * Returns whether a topic's handler is internal and so runs on Muster's platform threads. Entity calls are
-     * excluded: they run user code, so they would only gain a thread switch.
+     * Returns whether the handler of a request topic is Muster's own code, which runs on the internal pool of platform
+     * threads.
+     *
+     * <p>The {@code muster.entities} topics do not count. Their handlers pass each request to application code on
+     * another thread, so the internal pool would only add a thread switch.
      */
     private static boolean isOwnWork(String topic) {
         return topic.startsWith("muster.") && !topic.startsWith("muster.entities");
