@@ -50,7 +50,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
 
     private final NodeEnvironment environment;
     private final boolean system;
-    // Null at first, then the waiting thread if there is one, and finally the {@link Settled} outcome.
+    // Null at first, then the waiting thread if there is one, and finally the Settled outcome.
     private volatile @Nullable Object state;
 
     public CallFuture(NodeEnvironment environment) {
@@ -162,8 +162,8 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    // Completes the future, and unparks the thread that is blocked in {@link #get} or {@link #join}, if any. Without
-    // this override, that thread would stay parked when user code completes the future directly.
+    // Completes the future, and unparks the thread that is blocked in get() or join(), if any. Without this override,
+    // that thread would stay parked when user code completes the future directly.
 
     @Override
     public boolean complete(@Nullable T value) {

@@ -48,10 +48,10 @@ public final class NodeSession {
 
     private final AtomicLong next = new AtomicLong(1);
     private final AtomicLong floor = new AtomicLong(1);
-    // A ring buffer that records which calls have been answered. The slot for sequence number {@code n} holds {@code
-    // -n} while the call is in flight, and {@code n} once the call is answered. ¶ An older number never overwrites a
-    // newer one, so a late duplicate answer cannot affect a later call in the same slot. The buffer is allocated in
-    // blocks on first use, to save memory on a node with many idle groups.
+    // A ring buffer that records which calls have been answered. The slot for sequence number n holds -n while the call
+    // is in flight, and n once the call is answered. An older number never overwrites a newer one, so a late duplicate
+    // answer cannot affect a later call in the same slot. The buffer is allocated in blocks on first use, to save
+    // memory on a node with many idle groups.
     private final AtomicReferenceArray<@Nullable AtomicLongArray> slots = new AtomicReferenceArray<>(WINDOW / BLOCK);
 
     NodeSession(long id) {

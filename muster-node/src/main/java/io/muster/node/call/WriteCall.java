@@ -41,9 +41,9 @@ public final class WriteCall extends Request implements Waiter {
     public final @Nullable String key;
 
     public final CallFuture<CommandResult> future;
-    // Whether the call has ended: 1 if so, otherwise 0. ¶ The thread that sets this flag first releases the call's
-    // capacity in the {@link CallLimiter}, and only then completes the future. The capacity is therefore free again
-    // when the caller makes its next call.
+    // Whether the call has ended: 1 if so, otherwise 0. The thread that sets this flag first releases the call's
+    // capacity in the CallLimiter, and only then completes the future. The capacity is therefore free again when the
+    // caller makes its next call.
     private volatile int over;
     private final @Nullable CallLimiter admission;
 

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 /** A {@link Repeater} that holds no thread between its steps. */
 final class PooledRepeater implements Repeater {
     private final Executor pool;
-    // The scheduling state: 0 while waiting for the timer, 1 while a step runs, and 2 once {@link #wake} has requested
-    // another step. ¶ {@code wake} submits a step to the pool only if the state is 0. The state is never 0 before the
-    // repeater starts or after it ends.
+    // The scheduling state: 0 while waiting for the timer, 1 while a step runs, and 2 once wake() has requested another
+    // step. wake() submits a step to the pool only if the state is 0. The state is never 0 before the repeater starts
+    // or after it ends.
     private final AtomicInteger demand = new AtomicInteger(1);
     private volatile Supplier<Optional<Duration>> step = Optional::empty;
     private volatile Runnable cancelTimer = () -> {};

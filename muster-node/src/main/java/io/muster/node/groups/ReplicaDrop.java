@@ -30,7 +30,7 @@ final class ReplicaDrop {
     private boolean running;
     private boolean drained;
     // The group's stored state after its log was emptied, or null until then. The log thread writes it, and the event
-    // loop reads it once {@code returned} is set.
+    // loop reads it once returned is set.
     private volatile @Nullable Restored emptied;
     private volatile long floor;
     private volatile boolean returned;

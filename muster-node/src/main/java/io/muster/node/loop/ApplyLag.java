@@ -20,7 +20,7 @@ public final class ApplyLag {
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
     // The tick up to which messages from the leader are considered stale, after a process pause or a loss of quorum.
-    // The value is {@link #IN_CONTACT} in normal operation.
+    // The value is IN_CONTACT in normal operation.
     private long awayUntil = IN_CONTACT;
     private long owed;
 

@@ -216,9 +216,9 @@ public final class GroupDriver {
     }
 
     /**
-     * Returns whether the leader is currently accumulating writes in order to append them as one batch later. If so, a
-     * caller that queues another write does not have to wake the event loop, because the write would only wait for that
-     * batch. Thread-safe.
+     * Returns whether the leader is accumulating writes into a batch while an fsync is in progress. The end of the
+     * fsync will wake the event loop. A caller that queues a write in the meantime therefore does not have to wake the
+     * loop. Thread-safe.
      */
     public boolean collectsWrites() {
         return proposals.collects();

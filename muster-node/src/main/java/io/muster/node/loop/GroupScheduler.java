@@ -21,8 +21,8 @@ final class GroupScheduler {
 
     // All groups, sorted by id for binary search. Unlike a map lookup, the search does not box the id.
     private GroupDriver[] groups = new GroupDriver[0];
-    // For each element of {@link #groups}, the timer tick at which the group must next run. The values are scanned on
-    // every tick, so they are kept in a compact array instead of in the group objects.
+    // For each element of groups, the timer tick at which the group must next run. The values are scanned on every
+    // tick, so they are kept in a compact array instead of in the group objects.
     private long[] due = new long[0];
     private List<GroupDriver> busy = new ArrayList<>();
     private List<GroupDriver> finishing = new ArrayList<>();

@@ -75,7 +75,7 @@ final class PendingReads {
         private List<ReadCall> fresh = new ArrayList<>();
         private List<ReadCall> asking = new ArrayList<>();
         // The id of the first ReadIndex request that was sent for the current batch of reads. Each retry gets a new id.
-        // A reply is valid for the batch if its id lies between this id and {@code lastId}.
+        // A reply is valid for the batch if its id lies between this id and lastId.
         private long firstId;
         private long lastId;
         private long askedAt;

@@ -35,8 +35,8 @@ public final class ReplicaPlacement {
     private Effect.Announce announced = new Effect.Announce(Role.FOLLOWER, 0, 0);
     private long routed;
 
-    // The id of the configuration entry for which {@link #mayVote} last computed its result. The result is cached until
-    // the configuration changes, because it is needed for every input to the Raft replica.
+    // The id of the configuration entry for which mayVote() last computed its result. The result is cached until the
+    // configuration changes, because it is needed for every input to the Raft replica.
     private @Nullable EntryId checked;
     private boolean trusted;
 

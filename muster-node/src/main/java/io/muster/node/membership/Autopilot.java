@@ -29,11 +29,11 @@ final class Autopilot {
 
     private final NodePorts node;
     private final DeadMemberCleanup dead;
-    // The configuration that {@link #due} last examined. While neither the configuration nor the information about the
-    // peers changes, {@code due} can skip its search for membership changes.
+    // The configuration that due() last examined. While neither the configuration nor the information about the peers
+    // changes, due() can skip its search for membership changes.
     private Membership known = Membership.NONE;
     private long peerVersion;
-    // Whether {@link #due} must look for changes again even if the configuration and the peers are unchanged.
+    // Whether due() must look for changes again even if the configuration and the peers are unchanged.
     private boolean pending;
     private boolean keepsMembers;
     // The time until which the leader waits for all members to report the ids of their data directories. After this

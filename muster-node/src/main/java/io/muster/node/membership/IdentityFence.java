@@ -27,12 +27,12 @@ public final class IdentityFence {
     private final PeerAdmission others;
     private final Supplier<Membership> newest;
     private final BooleanSupplier complete;
-    // The configuration for which {@code mismatched} was last computed.
+    // The configuration for which mismatched was last computed.
     private Membership known = Membership.NONE;
     private long peerVersion = -1;
     private Set<Long> mismatched = Set.of();
-    // The value last sent to the Raft replica in an {@link Input.Disowned}. True means that this node must not vote,
-    // because the group's configuration does not match the node's current data directory.
+    // The value last sent to the Raft replica in an Input.Disowned. True means that this node must not vote, because
+    // the group's configuration does not match the node's current data directory.
     private boolean disowned;
 
     /**
