@@ -50,8 +50,8 @@ final class Administrator implements Administration {
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     /**
-     * The minimum time before the deadline at which a refused request is still repeated. A later attempt would time out
-     * and hide the reason for the refusal.
+     * The time that must remain before a call's deadline for a refused request to be sent again. A request sent with
+     * less time left would time out, and the caller would see the timeout instead of the reason for the refusal.
      */
     private static final long RETRY_MARGIN_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -150,8 +150,8 @@ final class Administrator implements Administration {
     /**
      * Applies membership changes to all groups, one group after the other.
      *
-     * <p>{@code begun} is true if an earlier step of the same API call has changed the membership. A failure must then
-     * not claim that the call had no effect.
+     * <p>{@code begun} is true if an earlier step of the same API call has already changed the membership. In that case
+     * a refusal is reported as an unfinished change, so that the caller does not assume that nothing has changed.
      */
     private void change(List<MemberChange> changes, long deadline, boolean begun) {
         long distinct = changes.stream().map(MemberChange::id).distinct().count();
@@ -254,8 +254,11 @@ final class Administrator implements Administration {
     }
 
     /**
-     * Repeats a request until it is fulfilled. A membership change is sent at least once even if it appears fulfilled,
-     * because the leader may be processing an earlier change that undoes it.
+     * Sends a request to the group's leader repeatedly, until the local status of the group satisfies {@code
+     * fulfilled}.
+     *
+     * <p>The leader may still be processing an earlier, opposite membership change that this node has not seen. A
+     * membership request is therefore sent at least once, even if the local status already shows the requested members.
      *
      * @param earlier whether the same change has begun in other groups
      */
@@ -318,8 +321,8 @@ final class Administrator implements Administration {
      * Waits until this node has applied all committed entries of a group, and returns the applied index. Without the
      * wait, a stale local configuration could make the request look fulfilled.
      *
-     * <p>A removed node cannot catch up, because the leader no longer answers it. On such a node this method succeeds
-     * only if the request is for that removal.
+     * <p>The leader does not answer a node that has been removed from the group, so a removed node cannot catch up. On
+     * a removed node, this method returns normally only if {@code adminRequest} asks for the removal of this node.
      *
      * @param begun whether the change may have begun; a failure is then reported with an unknown outcome
      */

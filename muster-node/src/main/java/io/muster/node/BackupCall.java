@@ -14,8 +14,8 @@ final class BackupCall {
     private static final long POLL_NANOS = 1_000_000;
 
     /**
-     * Signals that a backup attempt failed and should be repeated. If the backup times out, the message is appended to
-     * "after N ms".
+     * Signals that a backup attempt failed and should be repeated. If no time is left for another attempt, the message
+     * of this exception becomes part of the timeout error, as in "after 500 ms writes had not paused in all groups".
      */
     static final class RetryException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -87,8 +87,9 @@ final class BackupCall {
     }
 
     /**
-     * Runs a snapshot store operation on another thread and waits for it. On the caller's thread, an interrupt would
-     * close a file channel that the node also uses.
+     * Runs a snapshot store operation on a separate thread and waits for the result. Interrupting a thread during file
+     * I/O closes the file channel, and the rest of the node uses the same channel. The separate thread keeps an
+     * interrupt of the caller from closing the channel.
      */
     <T> T runUninterruptibly(Supplier<T> access) {
         Thread caller = Thread.currentThread();

@@ -18,7 +18,10 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
      */
     static final String OLD_TOPIC = "muster.placement.snapshot";
 
-    /** Operation that takes a snapshot within {@code number} milliseconds and replies like {@link #DESCRIBE}. */
+    /**
+     * Operation that takes a snapshot of a shard's current state and returns the snapshot's index, term and size.
+     * {@code number} is the timeout in milliseconds.
+     */
     static final byte OPEN = 0;
 
     /** Operation that returns the snapshot chunk at offset {@code number}. */

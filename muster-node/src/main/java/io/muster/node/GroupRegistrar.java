@@ -79,8 +79,9 @@ final class GroupRegistrar {
     }
 
     /**
-     * Returns the maximum number of groups. It is at most half of the log's capacity, because a node that was down
-     * still stores the groups that were deleted meanwhile.
+     * Returns the maximum number of groups that may be created: the configured limit, but at most half the number of
+     * groups that the log can hold. A node that restarts still stores the groups that were deleted while it was down,
+     * so its log needs room for both the old and the new groups.
      */
     private int limit() {
         int held = LogOptions.groupsMax(parts.config().storage().segmentSize());

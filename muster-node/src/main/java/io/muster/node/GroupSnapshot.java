@@ -12,10 +12,16 @@ interface GroupSnapshot {
     /** Returns the name of the group. */
     String name();
 
-    /** Lets the replica catch up and finish any snapshot that is under way. */
+    /**
+     * Prepares the replica for {@link #capture}. The future completes when the replica has applied the committed
+     * entries and has finished writing any earlier snapshot.
+     */
     CompletableFuture<?> prepare();
 
-    /** Asks the group's quorum for its commit index. The result was the commit index at a moment during the call. */
+    /**
+     * Returns the group's commit index, confirmed by a quorum. The group had exactly this commit index at some moment
+     * between the call and the completion of the future.
+     */
     CompletableFuture<Long> commitIndex(Duration timeout);
 
     /**

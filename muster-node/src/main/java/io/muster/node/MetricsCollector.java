@@ -52,8 +52,8 @@ final class MetricsCollector {
     }
 
     /**
-     * Adds each peer's maximum replication lag over all groups. A series per group would be too many, because a node
-     * may lead thousands.
+     * Adds one metric per peer to {@code values}: the largest number of log entries by which the peer lags in any
+     * group. A node may lead thousands of groups, so the lag is not reported for each group separately.
      */
     private void addPeerLag(Map<String, Long> values) {
         Map<Long, Long> lags = new HashMap<>();

@@ -155,7 +155,10 @@ public final class NodeAssembly {
         return environment;
     }
 
-    /** Returns the conditions that callers wait for, by group name. */
+    /**
+     * Returns each group's {@link Watches} by group name. A {@code Watches} object lets callers wait for a condition,
+     * such as the election of a leader.
+     */
     Map<String, Watches> watches() {
         return watches;
     }
@@ -236,7 +239,10 @@ public final class NodeAssembly {
         return new StartingNode(this, transport, startupPhase.apply(transport)).begin();
     }
 
-    /** Returns the data directory if it may be repaired from the peers, or null if an operator must decide. */
+    /**
+     * Decides whether this node may automatically replace its damaged data with a copy from its peers. Returns the data
+     * directory to repair, or null if an operator must handle the damage.
+     */
     private @Nullable OfflineDataDirectory repairable(StorageException damage) {
         Path directory = config.storage().dataDirectory();
         boolean alone = !config.peers().discovered()
@@ -266,8 +272,8 @@ public final class NodeAssembly {
     /**
      * Opens the storage and the transport, and starts the threads.
      *
-     * @param first receives the node in the first loop iteration, before any leader is announced; this method may
-     *     return later than that
+     * @param first a callback that receives the node in the first iteration of the event loop, before any leader is
+     *     announced; the callback may run before this method returns
      */
     RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());

@@ -144,7 +144,10 @@ final class NodeNetwork {
         return gauges;
     }
 
-    /** Opens a transport; {@code storedIncarnation} is the incarnation in the node metadata, or 0 if there is none. */
+    /**
+     * Opens a transport on the node's configured port. {@code storedIncarnation} is the number by which peers tell this
+     * run of the node from other runs. It comes from the node's metadata; if it is 0, a random number is used.
+     */
     Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy policy, long storedIncarnation) {
         return open(cluster, givenUp, policy, storedIncarnation, config.node().port());
     }
@@ -188,12 +191,18 @@ final class NodeNetwork {
         return discovery;
     }
 
-    /** Ends discovery. Each transport is closed by the thread that polls it. */
+    /**
+     * Stops peer discovery. This method does not close the transports, because each transport is closed by the thread
+     * that polls it.
+     */
     void close() {
         source.close();
     }
 
-    /** Warns if the peer list differs from the members: editing the list changes addresses, but not the voters. */
+    /**
+     * Logs a warning if the node ids in {@code muster.peers} differ from the actual members of the cluster. The setting
+     * only supplies addresses, so editing it does not add or remove members.
+     */
     void warnAboutPeers(List<String> memberIds) {
         TreeSet<String> named = new TreeSet<>();
         for (MusterConfig.Peer peer : config.peers().list()) {

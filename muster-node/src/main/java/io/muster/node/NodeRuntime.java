@@ -221,7 +221,10 @@ final class NodeRuntime implements RunningNode {
         });
     }
 
-    /** Transfers all leaderships, so that the peers need not wait for a timeout. Local calls continue meanwhile. */
+    /**
+     * Transfers the leadership of each group that this node leads to another voter before shutdown, so that the peers
+     * do not have to wait for an election timeout. The node still accepts application calls during the transfers.
+     */
     private void transferLeaderships(long deadline) {
         Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
         for (LocalGroup localGroup : parts.groups().values()) {
@@ -257,15 +260,21 @@ final class NodeRuntime implements RunningNode {
     }
 
     /**
-     * Returns whether a joint configuration is in effect. It needs a majority of the old voters too (Raft thesis,
-     * section 4.3), so stopping a node while two voters become three would lose the quorum.
+     * Returns whether the group is changing its voters through a joint configuration.
+     *
+     * <p>A joint configuration needs a majority of both the old and the new voters (Raft thesis, section 4.3). For
+     * example, a group that grows from two voters to three loses its quorum if either old voter stops during the
+     * change.
      */
     private static boolean changesVoters(Status seen) {
         return seen.membership().electorate().joint()
                 || seen.committed().electorate().joint();
     }
 
-    /** Waits at most one election timeout, for work that needs only a few round trips. */
+    /**
+     * Waits until {@code busy} returns false, the deadline passes or one election timeout has elapsed. Used for
+     * shutdown steps that should take only a few network round trips.
+     */
     private void awaitBriefly(BooleanSupplier busy, long deadline) {
         long enough = parts.environment().nanoTime()
                 + parts.config().timing().electionTimeout().toNanos();
@@ -293,7 +302,10 @@ final class NodeRuntime implements RunningNode {
         return parts.admission().calls() > 0;
     }
 
-    /** Stops the threads, the loop first. The directory is released when the last thread that writes there ends. */
+    /**
+     * Stops the event loop and then the node's other threads. The data directory is unlocked only after all threads
+     * that write to the directory have ended.
+     */
     private void stopThreads(long deadline) {
         NodeThreads threads = parts.threads();
         NodeMetadataWriter metadata = parts.metadata();

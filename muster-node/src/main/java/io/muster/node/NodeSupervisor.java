@@ -51,21 +51,21 @@ import org.jspecify.annotations.Nullable;
 final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Listener {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /**
-     * The number of ticks between readiness checks of a group. The checked values change at most once per heartbeat,
-     * which is five ticks or more.
+     * The number of ticks between two checks of whether a group is ready to serve calls. The values that decide
+     * readiness change at most once per heartbeat interval, and a heartbeat interval is at least five ticks.
      */
     private static final int CHECK_TICKS = 5;
     /**
-     * The average number of groups per tick that rebuilding the member list may read. A rebuild reads all groups, so
-     * the next one waits one tick for each this many groups.
+     * The divisor that limits how often the list of known members is rebuilt. A rebuild reads the configuration of
+     * every group, so a node with {@code n} groups waits {@code n / FOLLOWS_MAX} ticks between rebuilds.
      */
     private static final int FOLLOWS_MAX = 100;
     /** The maximum number of groups that are checked per tick. */
     private static final int CHECKS_MAX = 64;
 
     /**
-     * The maximum number of events, one per group, that a change in a peer's reachability causes. More would overflow
-     * the listeners' queue.
+     * The maximum number of events published for one change in a peer, such as becoming unreachable. The node publishes
+     * one event per group, so without a limit a node with many groups would overflow the event queue.
      */
     private static final int MEMBER_EVENTS_MAX = 1024;
 
@@ -195,7 +195,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
     }
 
-    /** Takes the results of discovery, and periodically probes the addresses whose node is unknown. */
+    /**
+     * Adds newly discovered peer addresses to the address book. Also periodically connects to each address for which no
+     * node id is known, to learn which node listens there.
+     */
     private void discover(long now) {
         Discovery name = discovery;
         List<PeerAddress> found = name == null ? null : name.poll(now);

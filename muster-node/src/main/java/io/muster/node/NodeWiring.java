@@ -69,7 +69,10 @@ final class NodeWiring {
             @Nullable ClassLoader classLoader,
             ContainerContext container) {}
 
-    /** The components that a {@link StartingNode} already uses, and that the running node takes over. */
+    /**
+     * The components that are created before the node opens its log. A {@link StartingNode} uses them while it waits
+     * for its peers, and the running node then uses the same instances.
+     */
     record Shared(
             NodeNetwork network,
             Host host,

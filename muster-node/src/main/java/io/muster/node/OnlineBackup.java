@@ -143,7 +143,10 @@ final class OnlineBackup {
         return saved;
     }
 
-    /** Returns the catalog's version, read under the state lock so that it matches the applied index. */
+    /**
+     * Returns the version of the group catalog, which changes when a group is created or deleted. The version is read
+     * under the state machine's lock, so that it is consistent with the catalog's applied log index.
+     */
     private long version(GroupCatalog catalog) {
         LocalGroup list = parts.table().require(GroupIds.CATALOG_NAME);
         return list.state().read(catalog::version, call.remaining().toNanos());
@@ -173,7 +176,11 @@ final class OnlineBackup {
         return version;
     }
 
-    /** Opens each snapshot as soon as it is durable, because its group takes no other snapshot until then. */
+    /**
+     * Waits until the snapshots of all groups are durable, and returns them open for reading. A group cannot take
+     * another snapshot until the backup has opened the requested one, so each snapshot is opened as soon as it is
+     * ready.
+     */
     private Map<Backup.Part, GroupSnapshot> awaitAll() {
         Map<GroupSnapshot, Backup.Part> opened = new LinkedHashMap<>();
         List<GroupSnapshot> waiting = new ArrayList<>(snapshots);

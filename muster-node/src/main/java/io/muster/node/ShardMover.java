@@ -169,7 +169,12 @@ final class ShardMover {
                 report -> AdminRequest.leader(key));
     }
 
-    /** Refuses to remove a running node that holds replicas: stopping it next could cost a shard its quorum. */
+    /**
+     * Throws a {@link MembershipException} if removing the given node from the cluster would endanger a shard.
+     *
+     * <p>A running node that still holds shard replicas cannot be removed, because a shard could lose its quorum when
+     * the node is stopped afterwards. A node that may hold a replica of a leaderless shard cannot be removed either.
+     */
     void checkRemovable(String id) {
         long key = NodeKey.of(id);
         parts.table().staticGroups().forEach((name, group) -> {

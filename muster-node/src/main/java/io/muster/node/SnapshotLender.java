@@ -26,7 +26,10 @@ final class SnapshotLender {
     private static final byte[] NOTHING = {};
     private static final int LOANS_MAX = 4096;
 
-    /** The snapshots of a backup that has read nothing during this time are released. */
+    /**
+     * The time without a read request after which this node closes the snapshots that it keeps open for another node's
+     * backup.
+     */
     private static final Duration IDLE = Duration.ofMinutes(10);
 
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -37,7 +40,9 @@ final class SnapshotLender {
         final LocalSnapshot snapshot;
         final CompletableFuture<byte[]> description = new CompletableFuture<>();
         final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        // The time at which this loan expires: first the deadline for taking the snapshot, then the idle timeout.
+        // The time at which this node gives up the snapshot that it keeps for another node's backup. Until the snapshot
+        // is written, this is the deadline of the request. Afterwards it is the end of the idle timeout, which each
+        // read restarts.
         volatile long deadline;
 
         Loan(LocalSnapshot snapshot, long deadline) {
@@ -166,8 +171,9 @@ final class SnapshotLender {
     }
 
     /**
-     * Checks a lent snapshot periodically: reports its index and size once it is stored, and releases it once it is
-     * closed or idle. Returns the delay until the next check, or empty after the release.
+     * Runs one periodic check of a snapshot that this node keeps for another node's backup. Once the snapshot is
+     * stored, reports its index, term and size. Releases the snapshot if the other node has closed it or has stopped
+     * reading. Returns the delay until the next check, or empty if the snapshot was released.
      */
     private Optional<Duration> keep(Key key, Loan loan) {
         long now = host.nanoTime();

@@ -235,8 +235,8 @@ final class StartingNode implements RunningNode {
     }
 
     /**
-     * Publishes {@code NodeBegun} for each group. This object must already delegate to the running node, so that calls
-     * from a listener are not refused.
+     * Publishes a {@code NodeBegun} event for each group, to tell listeners that the node now runs. A listener may call
+     * the node at once, so {@link #opened} must be set first; otherwise the call would be refused.
      */
     private void publishBegun(RunningNode node) {
         for (String group : node.groups()) {

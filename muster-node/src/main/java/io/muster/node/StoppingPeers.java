@@ -17,8 +17,9 @@ final class StoppingPeers {
     private static final String TOPIC = "muster.stopping";
 
     /**
-     * The delay before a peer is asked whether it is stopping, and between repeats. Most leadership transfers finish
-     * sooner.
+     * The time that a stopping node waits for a leadership transfer before it asks a peer whether the peer is stopping
+     * too. The question is repeated at the same interval. Most transfers finish within this time, so usually no peer is
+     * asked.
      */
     private static final Duration PERIOD = Duration.ofMillis(250);
 
@@ -37,7 +38,10 @@ final class StoppingPeers {
         requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
     }
 
-    /** Returns whether a peer has said that it is stopping, without waiting. An older release never says so. */
+    /**
+     * Returns whether a peer has reported that it is shutting down. If not, asks the peer again when a request is due,
+     * without waiting for the reply. Always returns false for a peer whose Muster release does not support the request.
+     */
     boolean contains(String peer) {
         CompletableFuture<byte[]> answer = answers.get(peer);
         boolean open = answer != null && !answer.isDone();

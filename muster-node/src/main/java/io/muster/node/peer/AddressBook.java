@@ -41,7 +41,8 @@ public final class AddressBook {
     // The addresses of the peers that the transport was last told to connect to, by node key.
     private Map<Long, PeerAddress> served = Map.of();
     private final Map<Long, Long> leaving = new TreeMap<>();
-    // Nodes that list this node as a member but are not in its log yet. One of them may be the leader.
+    // The addresses of nodes that know this node as a member, but that the local log does not list yet, by node key.
+    // The current leader may be such a node, so this node connects to them as well.
     private final Map<Long, PeerAddress> unlistedPeers = new TreeMap<>();
     private boolean seeksLeader;
     // Peers to reconnect to.
@@ -95,7 +96,10 @@ public final class AddressBook {
                 address -> !withoutId.contains(address) && !reported.contains(address) && !found.contains(address));
     }
 
-    /** Probes the addresses at which no reachable node is known. */
+    /**
+     * Schedules a probe of each configured, reported or discovered address at which no reachable node is known. A probe
+     * is a short connection that asks which node listens at the address.
+     */
     public void refresh(LongPredicate alive) {
         List<PeerAddress> candidates = new ArrayList<>(withoutId);
         candidates.addAll(reported);
@@ -118,14 +122,20 @@ public final class AddressBook {
         return profile.address().isEmpty() ? null : PeerAddress.parse(profile.id(), profile.address());
     }
 
-    /** Probes unreachable members that should dial this node. Only a probe reveals why they refuse to connect. */
+    /**
+     * Schedules a probe, which is a short test connection, of each unreachable member whose node key is lower than this
+     * node's key. The node with the lower key opens the regular connection. Without a probe, this node would therefore
+     * never learn why such a member refuses to connect.
+     */
     public void probeUnreachable(LongPredicate alive) {
         ask(key -> key < self && !alive.test(key));
     }
 
     /**
-     * Records the leaders, and probes all members if a group has none. The leader may have joined while this node was
-     * down, and must be accepted even if the local log does not list it (Raft thesis, section 4.1).
+     * Records the current leaders. If any group has no known leader, asks all members for the addresses that they know.
+     *
+     * <p>The leader may have joined the cluster while this node was down. This node must then connect to the leader
+     * even though the local log does not list the leader as a member (Raft thesis, section 4.1).
      *
      * @param leaders keys of the leaders of all groups, with 0 for a group of which none is known
      */
@@ -146,7 +156,10 @@ public final class AddressBook {
         return members.isEmpty() || members.stream().anyMatch(key -> address(key) == null);
     }
 
-    /** Probes all members, even connected ones, because a probe also carries this node's request to join. */
+    /**
+     * Schedules a probe, which is a short connection for one handshake, of every other member. The handshake of a probe
+     * delivers this node's request to join the cluster, so members that are already connected are probed too.
+     */
     public void probeAll() {
         ask(key -> key != self);
     }
@@ -160,7 +173,10 @@ public final class AddressBook {
         }
     }
 
-    /** Records the node that answered a probe. The transport connects only to nodes that are known by id. */
+    /**
+     * Records which node answered at a probed address. The transport needs a node's id to open a regular connection, so
+     * an address without an id becomes usable only after this call.
+     */
     public void identified(PeerAddress at, Hello who) {
         if (!asked.remove(at)) {
             return;

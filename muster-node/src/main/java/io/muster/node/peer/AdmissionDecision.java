@@ -8,20 +8,26 @@ enum AdmissionDecision {
     /** The peer is the same process as at its last handshake. */
     KNOWN,
     /**
-     * The peer is accepted and must be recorded: it is new, has restarted with the same data directory, or has a
-     * directory that the log lists.
+     * Accept the peer and store its identity in this node's metadata. Applies if the peer connects for the first time,
+     * has restarted with the same data directory, or has a data directory whose id the log lists.
      */
     RECORD,
     /**
-     * The peer has a new data directory with which other members have readmitted it, but this node's log does not
-     * record that yet.
+     * Accept the peer provisionally. The peer lost its data, and other members have readmitted it with a new data
+     * directory. This node's log does not contain that configuration change yet.
      */
     EXPECT,
-    /** The directory is an old copy, or a second process uses a copy of it. */
+    /**
+     * Reject the peer, because it runs on an old copy of its data directory or because two processes run on copies of
+     * the same directory.
+     */
     ROLLED_BACK,
     /** The peer belongs to another cluster with the same name and node ids. */
     OTHER_CLUSTER,
-    /** The peer has lost the directory that this node recorded. */
+    /**
+     * Reject the peer until the leader readmits it, because the peer no longer has the data directory that this node
+     * recorded for it.
+     */
     OTHER_DIRECTORY;
 
     /**
@@ -60,12 +66,14 @@ enum AdmissionDecision {
     }
 
     /**
-     * Returns whether the peer belongs to another cluster with the same name and node ids. The sign is that each node
-     * has recorded a different data directory for the other.
+     * Returns whether the peer belongs to a different cluster that uses the same cluster name and node ids. That is
+     * assumed if the mismatch is mutual: each of the two nodes has recorded a data directory id for the other that is
+     * not the other's actual id.
      *
-     * <p>Data loss cannot cause that: a node that lost its directory has no old records of its peers, and of two
-     * readmitted nodes, the log of the later one lists the other. The only other cause is a copy of a directory from
-     * before all other nodes lost theirs.
+     * <p>Data loss within one cluster cannot cause a mutual mismatch. A node that loses its directory also loses the
+     * ids that it recorded for its peers. If both nodes lost their data, the log of the node that was readmitted later
+     * lists the new id of the other node. The only other cause is a node that runs on an old copy of its directory,
+     * after all other nodes have replaced their directories.
      */
     private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
         long yours = theirs.info().yourData();

@@ -38,8 +38,9 @@ public final class ClockGuard implements InstantSource {
     private static final long NONE = Long.MIN_VALUE;
     private static final long UPDATE_MILLIS = 250;
     /**
-     * How long clock skew must last before a warning. Clocks that are adjusted together appear to disagree until the
-     * next query.
+     * How long this node's clock must differ from the voters' clocks before a warning is logged. When all clocks are
+     * adjusted together, this node holds outdated times for its peers until it queries them again. The delay avoids a
+     * false warning in that period.
      */
     private static final long WARN_AFTER_MILLIS = 2_000;
 
@@ -54,8 +55,8 @@ public final class ClockGuard implements InstantSource {
     private final Map<Long, Long> offsets = new TreeMap<>();
     private Supplier<? extends Collection<Long>> voters = List::of;
     private BiPredicate<Long, Call> sender = (peer, call) -> false;
-    // This node's wall clock as an offset from its monotonic clock, or {@link #NONE}. The next two fields use the same
-    // form.
+    // This node's wall-clock time minus its monotonic time, in milliseconds, or {@link #NONE} if the difference must be
+    // measured again. {@link #reference} and {@link #agreed} are also offsets from the monotonic time.
     private long own = NONE;
     private long reference = NONE;
     private long agreed = NONE;

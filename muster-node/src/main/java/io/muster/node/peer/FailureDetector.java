@@ -27,7 +27,9 @@ public final class FailureDetector {
         void suspected(long peer);
 
         /**
-         * Reports whether a peer is silent, which quiescent groups use instead of heartbeats. All peers start silent.
+         * Called when a peer becomes unreachable ({@code is} is true) or reachable ({@code is} is false). Idle groups
+         * exchange no heartbeats, so they rely on this call to detect a failed peer. Every peer initially counts as
+         * unreachable.
          */
         void silent(long peer, boolean is);
     }
@@ -115,8 +117,9 @@ public final class FailureDetector {
     }
 
     /**
-     * Extends the time without a message after which a peer counts as unreachable. A node with very many groups needs
-     * this, because notifying all of them of an unreachable peer stalls it.
+     * Adds {@code nanos} to the configured time without a message after which a peer counts as unreachable. Every group
+     * must be notified of an unreachable peer, which stalls a node that has very many groups. Such a node therefore
+     * waits longer before it suspects a peer.
      */
     public void tolerate(long nanos) {
         silenceMax = configuredSilence + nanos;

@@ -65,8 +65,8 @@ public final class JoinRequests {
     }
 
     /**
-     * Drops the join requests that have expired or been fulfilled. A fulfilled request that was kept would add its node
-     * again after a later removal.
+     * Drops the join requests that have expired or whose node has become a member. If a member's request were kept and
+     * the member were later removed, the old request would add the node to the cluster again.
      */
     void tick(long now, LoggedMembership logs) {
         if (!claims.isEmpty()) {

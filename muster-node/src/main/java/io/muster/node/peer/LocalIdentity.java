@@ -32,7 +32,11 @@ public final class LocalIdentity {
         TRUSTED,
         /** The data directory is not the one that members recorded. */
         QUARANTINED,
-        /** A forced recovery has replaced the cluster. Stopping the new cluster reverses this. */
+        /**
+         * A peer has reported that an operator replaced this node's cluster with a new cluster through a forced
+         * recovery. This node does not vote while such reports arrive. If the new cluster is stopped, the reports end
+         * and this node becomes {@link #TRUSTED} again.
+         */
         ABANDONED
     }
 
@@ -43,7 +47,8 @@ public final class LocalIdentity {
     private volatile @Nullable String rejection;
     private long rejectedAt;
     private volatile boolean abandoned;
-    // Whether the data directory got a new id after a rollback. That happens at most once per process.
+    // Whether this process has given the data directory a new id, after a peer reported that the directory is an old
+    // copy. A process replaces the id at most once.
     private boolean renewed;
     private boolean unannounced;
     private long version;
@@ -95,8 +100,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Quarantines this node because a peer has seen a later state of its data directory. That proves a rollback even if
-     * the peer's log is outdated.
+     * Handles a peer's report that this node runs on an old copy of its data directory. This node stops voting until
+     * the leader readmits it. The peer has itself seen a newer state of the directory, so the report is believed even
+     * if the peer's log is outdated.
      */
     void onRollback(String text) {
         if (renewed) {
@@ -135,8 +141,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Lets a quarantined node vote again once the committed configurations record its data directory. Also forgets a
-     * handshake rejection that peers have stopped repeating.
+     * Ends this node's quarantine, during which it must not vote, once the committed configurations list the id of its
+     * data directory. Also clears the stored reason for which peers reject this node, if no peer has rejected it for
+     * ten seconds.
      */
     void tick(long now, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
@@ -154,8 +161,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Returns whether the peers must be told of a change of state; returns true once per change. Peers rely on a
-     * readmission, so it is announced only when it is durable.
+     * Returns whether this node must now tell its peers that it has lost or regained the right to vote. Returns true
+     * only once per change. Peers rely on the announcement that this node may vote again, so that announcement waits
+     * until the change is on disk.
      */
     public boolean takeAnnouncement() {
         boolean due = unannounced && (state() == State.QUARANTINED || metadata.isDurable());

@@ -46,8 +46,10 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether a peer is no longer a member. Once any group records this node's directory, groups that do not
-     * are ignored, because they may still be replaying old configurations.
+     * Returns whether the local logs show that {@code peer} is no longer a member.
+     *
+     * <p>A group whose configuration does not list this node's current data directory may still be replaying old log
+     * entries. Such a group is ignored if at least one other group does list the directory.
      */
     boolean hasLeft(long peer, long self, NodeMetadata own) {
         List<Status> named = groups.get().stream()
@@ -103,8 +105,8 @@ record LoggedMembership(
      * Returns whether every group that lists a node has committed {@code data} as the id of the node's data directory.
      * Returns false if no group lists the node.
      *
-     * <p>Also returns false while a joint configuration demotes the node, because its vote in the old configuration
-     * belongs to its previous directory.
+     * <p>Also returns false while a joint configuration demotes the node from voter. The node still counts as a voter
+     * of the old configuration, but it held that vote with its previous data directory.
      */
     boolean name(long key, long data) {
         boolean found = false;
@@ -125,8 +127,12 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether the newest configuration lists the node as a voter with a directory id. An earlier entry that
-     * added it as a learner is then committed, even if a newly opened log does not show that.
+     * Returns whether the group's newest configuration lists the node as a voter and records the id of its data
+     * directory.
+     *
+     * <p>A node is promoted only after the entry that added it as a learner has been committed. A result of true
+     * therefore proves that this entry is committed, even just after a restart, when the local commit index is still
+     * behind.
      */
     private static boolean isVoter(Status group, long key) {
         Membership.Member member = group.membership().member(key);
@@ -136,11 +142,12 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether every group that lists a node lists it as a learner with the data directory id {@code data}, and
-     * without a vote in the old half of a joint configuration.
+     * Returns whether the node has been admitted as a learner with the data directory id {@code data}. Every group that
+     * lists the node must list it in this way, and no joint configuration may still count the node among the old
+     * voters.
      *
-     * <p>These configurations need not be committed. A leader appends one only after committing the change that took
-     * away any earlier vote of the node.
+     * <p>Uncommitted configurations count too. That is safe because a leader first commits the node's demotion from
+     * voter, and only then appends the configuration with the new directory id.
      */
     boolean admittedAsLearner(long key, long data) {
         return known()
@@ -170,8 +177,9 @@ record LoggedMembership(
     }
 
     /**
-     * Returns the sum of the committed configuration indexes of a member's static groups. Nodes compare it to find
-     * which has the newer membership.
+     * Returns a number that tells how recent this node's view of the membership is. The number is the sum of the log
+     * indexes of the committed configurations, over the groups that are declared at startup and list the node {@code
+     * key}. Of two nodes, the node with the higher sum has the newer view.
      */
     long configured(long key) {
         return staticGroups.get().stream()

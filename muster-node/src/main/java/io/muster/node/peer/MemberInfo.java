@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record MemberInfo(String id, String address, long data, boolean awaitsPromotion, boolean witness) {
     /**
-     * A cache of recently decoded values. A handshake reads the members of all groups, and thousands of groups list the
-     * same few members.
+     * A cache of recently decoded {@code MemberInfo} values, indexed by the hash of their encoded form. Each handshake
+     * reads the member lists of all groups. Without the cache, a node with thousands of groups would decode the same
+     * few members thousands of times.
      */
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 

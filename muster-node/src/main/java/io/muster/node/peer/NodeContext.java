@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Gives the groups of a node access to its transport, peers, health and metrics. */
 public final class NodeContext implements NodePorts {
     /**
-     * The number by which the segment size is divided to get the maximum bytes of writes in flight while the disk has
-     * no room for another log segment. The limit keeps writes from using up the space reserved for votes and membership
-     * changes.
+     * The divisor that limits pending writes on a nearly full disk. When no further log segment fits on the disk, new
+     * writes are refused while more than {@code segmentSize / UNDERWAY} bytes are waiting to be written. The limit
+     * protects the log space that is reserved for votes and membership changes.
      */
     private static final int UNDERWAY = 16;
 

@@ -41,9 +41,11 @@ public record NodeMetadata(
     static final int MET_MAX = 240;
 
     /**
-     * The number of incarnation ids that are stored; each start of the process has its own. A peer detects an old copy
-     * of this data directory because the copy lacks the id that the peer saw last. The check misses a copy that was
-     * started more than this many times before meeting the peer.
+     * The number of recent process starts whose random ids (incarnation ids) are stored.
+     *
+     * <p>Each peer remembers the incarnation id that it saw last. An old copy of the data directory does not contain
+     * that id, which lets the peer recognize the copy. A copy goes undetected if it is started more than this many
+     * times before it connects to the peer.
      */
     static final int INCARNATIONS_MAX = 32;
 
@@ -56,8 +58,8 @@ public record NodeMetadata(
          * Compares a peer's new handshake with this record. Returns why the peer must be running on an old or duplicate
          * copy of its data directory, or null if nothing suggests that.
          *
-         * <p>Start counts alone are not enough, because an old copy can reach the same count again. Its starts then
-         * have different incarnation ids.
+         * <p>An old copy that is restarted often enough reaches the recorded start count again. This method therefore
+         * also compares the incarnation ids, which are random and differ for every start.
          *
          * @param earlier the peer's earlier incarnations, newest first
          * @param metBy the node that made this record, for the message
@@ -132,11 +134,12 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns whether a configuration that lists this node means this data directory, and not one that the node has
-     * lost.
+     * Returns whether this node's entry in a group's configuration refers to the node's current data directory, as
+     * opposed to an earlier directory that was lost.
      *
-     * <p>A group's first configuration may record no directory id. It means this directory if the node bootstrapped the
-     * cluster with it, or if the group is declared at startup and {@link #resident} is true.
+     * <p>A group's first configuration may record no directory id. Such an entry refers to the current directory in two
+     * cases: the node bootstrapped the cluster with this directory, or the group is declared at startup and {@link
+     * #resident} is true.
      *
      * @param named the directory id in the configuration, or 0
      */
@@ -144,7 +147,10 @@ public record NodeMetadata(
         return named == 0 ? !joins || (group >= 0 && resident) : named == data;
     }
 
-    /** Returns whether the node is still joining, so that its log may hold only outdated configurations. */
+    /**
+     * Returns whether this node was started to join an existing cluster and is not yet known to be a member of all
+     * groups that are declared at startup. The log of a joining node may hold only outdated configurations.
+     */
     public boolean isJoining() {
         return joins && !resident;
     }

@@ -196,9 +196,11 @@ public final class NodeMetadataFile {
     }
 
     /**
-     * Rewrites and syncs the newest copy of the metadata. That copy may exist only in the page cache if the previous
-     * process's fsync failed or never ran. An fsync alone is not enough, because Linux marks pages as clean after a
-     * failed one.
+     * Writes the newest metadata to the file again and syncs the file, to ensure that the metadata just read is
+     * durable.
+     *
+     * <p>If the previous process failed to sync the file, the metadata may exist only in the page cache. Linux marks
+     * pages as clean after a failed fsync, so another fsync without a new write would store nothing.
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {

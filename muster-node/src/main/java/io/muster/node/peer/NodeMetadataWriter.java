@@ -79,7 +79,9 @@ public final class NodeMetadataWriter {
     }
 
     /**
-     * Discards pending changes as a crash would, because a late write could overwrite the next run's metadata.
+     * Closes this writer and discards the changes that have not been written yet, as a crash would. The node may be
+     * restarted on the same directory, and a late write from this writer could overwrite the metadata of the restarted
+     * node.
      *
      * @return a future that completes when no write is in progress
      */

@@ -63,7 +63,8 @@ public interface NodePorts {
     }
 
     /**
-     * Returns the refusal of a command for lack of disk space, or null if it may be appended.
+     * Checks whether the disk has room for a command. Returns the exception with which to refuse the command, or null
+     * if the command may be appended to the log.
      *
      * @param underway supplies the bytes in flight to the log; called only when no further segment can be allocated
      */

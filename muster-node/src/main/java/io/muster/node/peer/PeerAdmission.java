@@ -101,7 +101,10 @@ public final class PeerAdmission implements HandshakePolicy {
                 answers ? 0 : clockGuard.reported());
     }
 
-    /** Returns a peer's directory id, preferably from the log, because the local record may be outdated. */
+    /**
+     * Returns the id of a peer's data directory as the logged configuration lists it. The id stored from the peer's
+     * last handshake may be outdated, so that id is used only if the log lists none or this node has no storage.
+     */
     private long loggedData(long peer) {
         Membership.Member member = logs.member(peer);
         long logged = member == null ? 0 : MemberInfo.of(member).data();
@@ -121,7 +124,10 @@ public final class PeerAdmission implements HandshakePolicy {
         return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
     }
 
-    /** Returns whether any group has yet to admit this node. The leader of each group must be asked separately. */
+    /**
+     * Returns whether this node is still waiting to be added to at least one group. Each group's leader adds the node
+     * separately, so the node keeps sending join requests while this method returns true.
+     */
     public boolean joins() {
         HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.now());
         return requestedAdmission == HandshakeInfo.Admission.VOTER
@@ -195,7 +201,11 @@ public final class PeerAdmission implements HandshakePolicy {
         return !metadata.keeps() || metadata.now().refersToThisDirectory(group, named);
     }
 
-    /** Returns whether a group's first configuration refers to this node's directory. Any thread may call this. */
+    /**
+     * Returns whether this node may act as an initial member of a group. That requires the data directory id {@code
+     * named}, from the group's first configuration, to refer to this node's current directory. Any thread may call this
+     * method.
+     */
     public boolean bootstraps(int group, long named) {
         return metadata.now().refersToThisDirectory(group, named);
     }
@@ -205,7 +215,10 @@ public final class PeerAdmission implements HandshakePolicy {
         return metadata.now().namedAt() > 0;
     }
 
-    /** Returns whether this node has storage, and so checks directory ids. */
+    /**
+     * Returns whether this node stores its data on disk. Only such a node checks that members still have the data
+     * directories recorded for them.
+     */
     public boolean hasStorage() {
         return metadata.keeps();
     }
@@ -257,9 +270,11 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Handles the handshake of a peer that is not a known member. If this node is the only voter in its own log and the
-     * peer has a newer configuration, this node may have lost its data and formed a second cluster. It stops voting if
-     * the handshake proves that, and otherwise logs a warning.
+     * Handles the handshake of a peer that the local log does not list as a member.
+     *
+     * <p>A node that has lost its data may have formed a second cluster by itself. This node suspects that mistake if
+     * its log lists it as the only voter while the peer reports a newer configuration. If the handshake proves the data
+     * loss, this node stops voting. Otherwise it logs a warning.
      */
     @Override
     public void unknown(Hello theirs) {

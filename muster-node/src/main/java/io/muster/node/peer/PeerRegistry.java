@@ -101,7 +101,9 @@ public final class PeerRegistry {
     }
 
     /**
-     * Remembers a peer's new data directory, which other members have readmitted, until this node's log records it too.
+     * Keeps the identity of a peer's new data directory in memory. Called when other members have readmitted the peer
+     * after a data loss, but the local log does not show the readmission yet. {@link #tick} stores the identity on disk
+     * once the log has caught up.
      */
     void expect(long key, NodeMetadata.Met directory) {
         Peer old = peer(key);
@@ -162,8 +164,8 @@ public final class PeerRegistry {
     }
 
     /**
-     * Returns a member's configuration data, completed from its handshakes. The first configuration holds only node
-     * ids.
+     * Returns a copy of {@code logged} in which a missing address or data directory id is filled in from the member's
+     * handshakes. These values can be missing because a group's first configuration holds only node ids.
      */
     MemberInfo completed(long key, MemberInfo logged) {
         NodeMetadata own = metadata.now();
@@ -259,7 +261,10 @@ public final class PeerRegistry {
         return key == self ? config.membership().witness() : last == null ? logged.witness() : last.witness();
     }
 
-    /** Returns a peer's {@link MusterConfig.Leadership#eagerness()}; 0 without a handshake. */
+    /**
+     * Returns how strongly a peer prefers to become leader, as its last handshake reported, or 0 if there was no
+     * handshake. See {@link MusterConfig.Leadership#eagerness()}.
+     */
     public int eagerness(long key) {
         HandshakeInfo last = of(key);
         return last == null ? 0 : last.leads();

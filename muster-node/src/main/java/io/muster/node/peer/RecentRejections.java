@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  */
 public final class RecentRejections {
     /**
-     * How long a rejection is remembered. A persistent one is refreshed sooner, because each address is retried within
-     * two seconds.
+     * How long a rejected handshake is remembered. The transport retries each address within two seconds, so the record
+     * of a peer that keeps rejecting this node is renewed before it expires.
      */
     private static final long TTL_NANOS = Duration.ofSeconds(10).toNanos();
 

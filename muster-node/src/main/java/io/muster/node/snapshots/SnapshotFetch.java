@@ -27,7 +27,10 @@ final class SnapshotFetch {
     private long peer;
     /** The writer of the local file; null until the snapshot's size is known. */
     private @Nullable SnapshotWriter writer;
-    /** The transfer state; null before the first step, and while the writer scans a partial download. */
+    /**
+     * Tracks which chunks have been requested and received. Null before the first {@link #step}, and while the partial
+     * file of an earlier download is being scanned for the position at which to resume.
+     */
     private @Nullable SnapshotDownload download;
 
     private boolean gone;

@@ -11,8 +11,9 @@ public final class SnapshotProgress {
     final NodeMetrics metrics;
 
     /**
-     * The latest durable snapshot, or null once the log before it has been released. Written by the snapshot thread
-     * while a snapshot is under way, otherwise by the applier.
+     * The latest durable snapshot, for as long as the log still keeps some of the entries that the snapshot covers.
+     * Null once those entries have been released for deletion. The snapshot thread writes this field while a snapshot
+     * is being taken; at other times the applier thread does.
      */
     public volatile @Nullable SnapshotMark tail;
     /** The number of entries covered by the snapshot that the log keeps for lagging followers. */

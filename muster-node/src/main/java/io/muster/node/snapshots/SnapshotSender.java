@@ -49,7 +49,9 @@ final class SnapshotSender {
     }
 
     /**
-     * Offers the newest snapshot to one peer at a time. A second peer is refused and tries another source.
+     * Answers a peer that is looking for a snapshot to download, by naming this node's newest snapshot of the group.
+     * Replies that no snapshot is available if the snapshot is too old or if another peer is being served. The refused
+     * peer then asks a different node.
      *
      * @param quietNanos the idle time after which the previous peer counts as finished
      */

@@ -40,8 +40,8 @@ final class SnapshotSourceSelector {
     /**
      * Creates an idle selector.
      *
-     * @param timeoutNanos the timeout for one answer; short, because several followers may be unreachable and the
-     *     replica is unusable meanwhile
+     * @param timeoutNanos how long to wait for each follower's answer. The time should be short, because several
+     *     followers may be unreachable and the local replica is unusable until it has a snapshot.
      */
     SnapshotSourceSelector(long timeoutNanos) {
         this.timeout = timeoutNanos;

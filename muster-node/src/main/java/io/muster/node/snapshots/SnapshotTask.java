@@ -46,9 +46,12 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
 
         /**
-         * Creates the task with the connected followers as alternative sources. They are taken from the snapshot's
-         * configuration, because the local log may not list them. The order starts after this node's key, so that
-         * different nodes try different followers first.
+         * Creates a download task for the snapshot that the leader has offered, and lists the connected followers as
+         * alternative sources.
+         *
+         * <p>The local log may be too old to list the followers, so the list comes from the snapshot's configuration.
+         * The list is sorted by node key and rotated to start after this node's key, so that different nodes try
+         * different followers first.
          */
         public static Offered of(Effect.FetchSnapshot fetch, int group, NodePorts node) {
             List<Long> followers = Membership.decode(fetch.mark().members()).members().stream()
@@ -101,7 +104,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A request to make a snapshot durable that the applier has written. */
+    /** A request to sync and commit a snapshot file whose content the applier thread has already written. */
     public static final class Finish extends SnapshotTask {
         final int group;
         final SnapshotMark mark;

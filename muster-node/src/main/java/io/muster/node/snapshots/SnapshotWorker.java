@@ -41,7 +41,10 @@ public final class SnapshotWorker implements Duty {
         /** Sends a message to a peer. The message may be lost. */
         void send(long peer, Call call);
 
-        /** Reports a durable local snapshot. The log keeps the last {@code retain} entries that it covers. */
+        /**
+         * Reports that a snapshot taken on this node is durable. The log may now discard the entries up to the
+         * snapshot's index, except for the last {@code retain} of those entries.
+         */
         void taken(int group, SnapshotMark mark, long retain);
 
         /** Reports that a snapshot downloaded from another node is durable. */
@@ -50,7 +53,10 @@ public final class SnapshotWorker implements Duty {
         /** Reports that the snapshot which the replica requests is already stored. */
         void present(int group, SnapshotMark mark);
 
-        /** Reports a failed download, which is retried at the next offer. */
+        /**
+         * Reports that the download of a snapshot has failed. The download is tried again when the leader next offers a
+         * snapshot.
+         */
         void failed(int group, SnapshotMark mark, String why);
 
         /** Reports that a local snapshot is damaged or unreadable, so that another should be taken. */
@@ -62,7 +68,10 @@ public final class SnapshotWorker implements Duty {
     private record Offer(long peer, SnapshotMark mark, List<Long> followers) {}
 
     private static final int TASKS = 1 << 10;
-    /** The number of request timeouts without an answer after which a download fails, if it has no other source. */
+    /**
+     * The number of consecutive request timeouts after which a snapshot download fails, if no other node has offered
+     * the snapshot.
+     */
     private static final int TRIES = 6;
 
     private static final long QUIET_NANOS = 60_000_000_000L;
@@ -76,7 +85,10 @@ public final class SnapshotWorker implements Duty {
     private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, wakeSignal);
     private final Mailbox<SnapshotTask.Arrived> chunks;
     private final ArrayDeque<SnapshotTask> open = new ArrayDeque<>();
-    /** The last offer for each group that needs a snapshot; the first of them is being fetched. */
+    /**
+     * The queue of snapshots to download: the leader's most recent offer for each group that needs a snapshot, by group
+     * id. The first entry is the download in progress.
+     */
     private final LinkedHashMap<Integer, Offer> offers = new LinkedHashMap<>();
 
     private @Nullable SnapshotFetch fetch;
@@ -85,8 +97,8 @@ public final class SnapshotWorker implements Duty {
     /**
      * Creates an idle worker.
      *
-     * @param seed the first download token; it differs for each incarnation, so that a late chunk matches no new
-     *     download
+     * @param seed the initial value of the counter that gives each download its id. The value differs for each start of
+     *     the node, so that a late chunk from before a restart is not mistaken for part of a new download.
      */
     public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
         this.store = store;
@@ -170,8 +182,8 @@ public final class SnapshotWorker implements Duty {
     }
 
     /**
-     * Queues the download of a snapshot that the leader has offered. If one at least as new is already stored, tells
-     * the replica so instead.
+     * Queues the download of a snapshot that the leader has offered. If this node already stores a snapshot with the
+     * same or a higher index, reports the stored snapshot to the replica and downloads nothing.
      */
     private void note(SnapshotTask.Offered offered) {
         List<SnapshotMark> here = store.marks(offered.group);
@@ -184,7 +196,8 @@ public final class SnapshotWorker implements Duty {
     }
 
     /**
-     * Stores a snapshot without content on a witness, which needs only the index and members from the leader's offer.
+     * Stores a snapshot that has a header but no application state. Used on a witness, which is a member that votes but
+     * keeps no state. A witness needs only the log position and the members, and the leader's offer contains both.
      */
     private void write(int group, SnapshotMark mark) {
         try (SnapshotWriter writer = store.write(group, mark)) {
@@ -226,7 +239,10 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Ends a fetch that a local snapshot has made obsolete. The store discards the partial download. */
+    /**
+     * Cancels the group's snapshot download if {@code mark}, a snapshot just taken on this node, has the same or a
+     * higher index. The snapshot store deletes the partially downloaded file.
+     */
     private void cancelObsoleteFetch(int group, SnapshotMark mark) {
         SnapshotFetch active = fetch;
         if (active != null
@@ -316,8 +332,11 @@ public final class SnapshotWorker implements Duty {
     }
 
     /**
-     * Rethrows any I/O failure, including suppressed ones, except a full disk. This halts the node: after a failed
-     * fsync a later one may falsely succeed, and the log would be compacted without a durable snapshot.
+     * Rethrows an I/O failure found in {@code why} or its suppressed exceptions, unless the failure is a full disk. The
+     * rethrown exception halts the node.
+     *
+     * <p>After an fsync has failed, a later fsync may report success although data was lost. A node that kept running
+     * could then compact its log without having a durable snapshot.
      */
     public static void rethrowUnlessDiskFull(Throwable why) {
         if (why instanceof UncheckedIOException refused && !(refused instanceof NoSpaceException)) {
@@ -352,7 +371,10 @@ public final class SnapshotWorker implements Duty {
         return true;
     }
 
-    /** Switches away from a follower that is slow or has lost the snapshot, and keeps the partial download. */
+    /**
+     * Stops downloading from the current follower if the follower is too slow or no longer has the snapshot. The
+     * partial file is kept, so that the download can resume from another node.
+     */
     private void leaveIfIdle(SnapshotFetch active, long now) {
         if (active.gone()) {
             search.dismiss();

@@ -38,11 +38,15 @@ public final class Applier implements Duty {
 
     private static final int TASKS = 1 << 20;
     /**
-     * The maximum time for which an idle applier sleeps. It must wake by itself, because other groups' writes to the
-     * shared log can make a snapshot of its own groups due.
+     * The maximum time for which an idle applier thread sleeps before it checks whether a snapshot is due. All groups
+     * share one log, and an idle group needs a snapshot when other groups have made that log grow. No task announces
+     * the growth, so the applier must wake periodically.
      */
     private static final long WAIT_NANOS = 5_000_000_000L;
-    /** The polling interval while waiting for the snapshot thread, which does not signal completion. */
+    /**
+     * The interval at which the applier checks whether a postponed snapshot can start. The snapshot thread does not
+     * wake the applier when it finishes an earlier snapshot, so the applier polls.
+     */
     private static final long SNAPSHOT_POLL_NANOS = 1_000_000_000L;
 
     /** The polling interval while a caller waits for a snapshot. */
@@ -209,7 +213,11 @@ public final class Applier implements Duty {
         return covered < task.entries.size();
     }
 
-    /** Answers the callers on this node, and returns the calls that the loop must answer. */
+    /**
+     * Completes the local write calls whose commands have produced a result. Returns all other waiting calls, such as
+     * writes forwarded by peers, together with those in {@code passed}, or null if there are none. The event loop
+     * answers the returned calls.
+     */
     private @Nullable List<AppliedCall> answer(
             ApplyTask.Entries task, int covered, Applied[] results, @Nullable List<AppliedCall> passed) {
         List<AppliedCall> rest = passed;
@@ -229,7 +237,11 @@ public final class Applier implements Duty {
         return rest;
     }
 
-    /** Returns the calls whose entries a snapshot covers. Their results are unknown, so they retry with the same id. */
+    /**
+     * Returns the calls that wait for the first {@code covered} entries of a task. A restored snapshot already includes
+     * these entries, so this node skips them and does not learn their results. Each call is retried with the same
+     * command id to obtain its result.
+     */
     private static List<AppliedCall> passed(ApplyTask.Entries task, int covered) {
         List<AppliedCall> all = new ArrayList<>();
         for (int i = 0; i < covered; i++) {

@@ -32,8 +32,9 @@ public final class ApplierPool {
         SHARD;
 
         /**
-         * Classifies a group by its name. The catalog has the prefix of the services, but shares the appliers of the
-         * application groups that it lists.
+         * Returns the kind of applier thread that serves the group with the given name. The prefix {@code muster-}
+         * marks built-in services and shards. The exception is {@code muster-groups}, which lists the application's
+         * groups created at run time and counts as an application group.
          */
         static Kind of(String group) {
             if (!group.startsWith("muster-") || group.equals("muster-groups")) {
@@ -85,7 +86,10 @@ public final class ApplierPool {
         return List.copyOf(all);
     }
 
-    /** Returns the inbox of a group's applier. Groups created at run time have consecutive ids. */
+    /**
+     * Returns the task queue of the applier thread that serves a group. A group created at run time is assigned by its
+     * id modulo the number of application appliers. These ids are consecutive, so the groups spread evenly.
+     */
     public Mailbox<ApplyTask> tasks(int group) {
         Applier fixed = ofStaticGroups.get(group);
         long place = (long) applicationGroups + (group & Integer.MAX_VALUE);

@@ -49,8 +49,8 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
     /** A request to discard a group's state, because the group was deleted or this node drops its replica. */
     public static final class Forget extends ApplyTask {
         /**
-         * The callback that runs once a dropped replica's state is reset and its snapshots are deleted; null for a
-         * deleted group.
+         * The callback to run after the group's state has been reset and its snapshots have been deleted. It is set
+         * when only this node's replica is removed, and null when the whole group is deleted.
          */
         final @Nullable Runnable emptied;
 
@@ -74,7 +74,10 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A message for the divergence checks. A null payload means that the peer has connected. */
+    /**
+     * A task that delivers a peer's message to the group's divergence detector, which compares the states of the
+     * replicas. A null payload only reports that the peer has connected.
+     */
     public static final class FromPeer extends ApplyTask {
         final long peer;
         final @Nullable Payload payload;

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 @ConfinedTo("apply")
 final class Captures {
     /**
-     * How long a snapshot request may wait for its index before it fails. Its caller may be on a node that has crashed.
+     * How long a snapshot request stays open while its caller has not yet chosen the log index of the snapshot. The
+     * caller may be on another node and may have crashed, so the request fails after this time.
      */
     static final Duration LAPSE = Duration.ofMinutes(1);
 
@@ -56,8 +57,9 @@ final class Captures {
     }
 
     /**
-     * Fails the pending requests for a snapshot at a specific index, after the group has loaded another node's
-     * snapshot. That node may already have discarded data that the backup needs.
+     * Called after a group has replaced its state with a snapshot from another node. Fails the snapshot requests of
+     * backups that have not started yet, except requests for the current state. The other node may already have
+     * discarded data that such a backup needs.
      */
     void installed(int group) {
         List<Open> all = groups.get(group);

@@ -20,8 +20,9 @@ final class DivergenceChecks {
     }
 
     /**
-     * Registers or removes the divergence detector of a task's group, and passes the task to it if it is a message from
-     * a peer.
+     * Updates the divergence detectors, which compare replicas, for one applier task. A {@code Forget} task removes the
+     * group's detector. A {@code FromPeer} task is delivered to the detector. Any other task registers the detector for
+     * periodic checks.
      */
     void accept(ApplyTask task) {
         DivergenceDetector detector = task.state.detector();

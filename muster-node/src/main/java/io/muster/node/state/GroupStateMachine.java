@@ -48,7 +48,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final CommandHandler handler;
     private final StateLoader loader;
     private final NoticeHub notices;
-    // The notices that the commands of the current batch have published for subscribers. Applier only.
+    // The messages that the commands of the current batch have published for subscribers. Applier thread only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
     // The application's state with the client sessions. Restoring a snapshot replaces it.
     private ReplicatedState state;
@@ -56,8 +56,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long skippedTo;
-    // The applied index at which this node last dropped its replica. Reads are refused until the state reaches it
-    // again, because a read may already have been confirmed for that index.
+    // The lowest applied index at which reads are allowed: the index at which this node last dropped its replica. A
+    // pending read may already have been confirmed for that index, and must not see an older state.
     private long readableFrom;
     private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
@@ -88,7 +88,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** Records that a newer snapshot than requested was restored, so that tasks up to its index are skipped. */
+    /** Makes queued tasks skip the entries up to snapshot {@code to}, which was restored instead of an older one. */
     void skipTo(SnapshotMark to) {
         skippedTo = to.last().index();
     }
@@ -222,7 +222,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
     }
 
-    /** Returns the subscriptions to this state's notices. */
+    /** Returns the component that delivers the messages published by this group's commands to local subscribers. */
     public NoticeHub notices() {
         return notices;
     }
@@ -242,8 +242,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Returns the last entry and the membership that a snapshot of the current state would have. Applier only, after at
-     * least one entry.
+     * Returns the header for a snapshot of the current state: the id of the last applied entry and the membership at
+     * that entry. Only the applier thread may call this method, and only after at least one entry has been applied.
      */
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
@@ -264,7 +264,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return GuardedWriter.capture(state::freeze, notices.environment());
     }
 
-    /** Writes the state on the applier, which blocks commands but not reads. */
+    /** Writes the state to a snapshot on the applier thread. Commands wait meanwhile, but reads can run. */
     @Override
     public void save(OutputStream out) throws IOException {
         LockedSection section = LockedSection.enter();
@@ -310,7 +310,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         notices.reset(applied);
     }
 
-    /** Returns the refusal of a call that needs a replica of a shard that is placed on other nodes. */
+    /** Creates the exception for a call that needs a local replica of a group that only other nodes hold. */
     public static GroupException notHere(String group) {
         return new GroupException(
                 GroupException.Reason.NOT_HERE, group, "this node holds no replica: call a node that does", null);
@@ -392,8 +392,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Returns whether the applier must wake the loop after a batch. No wake-up is lost: the loop checks its mailbox
-     * after setting this flag, and the applier reads the flag after posting its event.
+     * Returns whether the event loop is waiting for entries to be applied. If so, the applier thread must wake the loop
+     * after each batch.
+     *
+     * <p>The loop first sets this flag and then checks its mailbox. The applier first posts to the mailbox and then
+     * reads the flag. At least one thread therefore sees the other's write, and no wake-up is lost.
      */
     boolean awaited() {
         return awaited;

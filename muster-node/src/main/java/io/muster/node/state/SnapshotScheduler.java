@@ -37,14 +37,19 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("apply")
 public final class SnapshotScheduler {
-    /** The minimum number of log bytes before the ratio of log size to snapshot size can trigger a snapshot. */
+    /**
+     * The minimum number of bytes that a group must append to the log before it takes a snapshot merely because its log
+     * has grown large relative to its last snapshot.
+     */
     private static final long RATIO_BYTES_MIN = 16L << 20;
     /** The maximum number of captured states that wait for the snapshot thread. Each may take megabytes. */
     private static final int UNDERWAY_MAX = 2;
     /**
-     * The multiple of the snapshot byte threshold that all groups together must write to the shared log before a group
-     * with few writes takes a snapshot too. Without a snapshot, that group would keep old log segments from being
-     * deleted.
+     * The factor that decides when a rarely written group takes a snapshot. The snapshot becomes due once the node's
+     * log has grown by at least this factor times the configured snapshot threshold in bytes.
+     *
+     * <p>All groups share the log. A log segment can be deleted only when every group has a snapshot that covers its
+     * entries in the segment.
      */
     private static final int OTHERS = 4;
 
@@ -77,8 +82,9 @@ public final class SnapshotScheduler {
         }
 
         /**
-         * Returns whether a snapshot is in progress, or ended less than its own duration ago. Without that pause a
-         * large snapshot would be replaced before any peer could fetch it.
+         * Returns whether the group must wait before it starts another snapshot. The group waits while a snapshot is
+         * being written, and afterwards for as long as the writing took. Without the pause, a large snapshot could be
+         * replaced before any peer had time to download it.
          */
         private boolean isBusy(long now) {
             return progress.underway || now - progress.endedAt < progress.endedAt - since;
@@ -101,7 +107,10 @@ public final class SnapshotScheduler {
     /** Deleted groups that have not been reported to the snapshot thread yet. */
     private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
-    /** The requested snapshots that did not fit into the snapshot thread's queue; at most one for each group. */
+    /**
+     * The tasks for explicitly requested snapshots that must be submitted again, because the snapshot thread's queue
+     * was full. There is at most one task per group.
+     */
     private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
     /** Creates the scheduler of one applier. {@code logged} supplies the bytes that the shared log has written. */
@@ -148,8 +157,8 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Makes a group's next snapshot due as soon as possible, because a divergence repair has replaced the state and the
-     * stored snapshot may be wrong.
+     * Makes a group take a snapshot as soon as possible. Called after a replica's state differed from the majority's
+     * and was replaced with a correct copy. The stored snapshot may still contain the wrong state.
      */
     void force(int group) {
         Due due = groups.get(group);
@@ -244,7 +253,10 @@ public final class SnapshotScheduler {
         return reserved(group).progress;
     }
 
-    /** Returns whether a group's stored snapshot predates a divergence repair, and so may be wrong. */
+    /**
+     * Returns whether the group needs a new snapshot because its state differed from the other replicas and has been
+     * repaired. The stored snapshot was taken before the repair and may contain the wrong state.
+     */
     boolean isForced(int group) {
         return reserved(group).forced;
     }
@@ -261,8 +273,9 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Passes a task to the snapshot thread. If its queue is full, keeps a requested snapshot for a retry and returns
-     * false for an automatic one.
+     * Submits a task to the snapshot thread, and returns false if the task was dropped. If the thread's queue is full,
+     * the task of an automatic snapshot is dropped, while the task of an explicitly requested snapshot is kept and
+     * submitted later.
      */
     private boolean send(SnapshotTask task, Due due) {
         return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));

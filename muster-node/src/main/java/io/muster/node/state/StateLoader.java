@@ -41,7 +41,11 @@ final class StateLoader {
         return new ReplicatedState(group, handler);
     }
 
-    /** Loads a snapshot. One that only a newer release can read halts the node, as an unknown command does. */
+    /**
+     * Reads the group's state from a snapshot. If this release cannot read the snapshot, for example because a newer
+     * release wrote it, throws an {@link ApplyHaltedException}. The exception halts the node, just as an unknown
+     * command in the log does.
+     */
     ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
         try {
             return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);

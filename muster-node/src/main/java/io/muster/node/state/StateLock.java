@@ -60,8 +60,9 @@ final class StateLock {
     }
 
     /**
-     * Tries to acquire the read lock without queuing. Unlike {@code tryLock()}, an attempt with a zero timeout yields
-     * to a waiting writer.
+     * Acquires the read lock without waiting, unless a writer holds the lock or is waiting for it. Returns whether the
+     * lock was acquired. The method uses {@code tryLock} with a zero timeout, because the untimed {@code tryLock()}
+     * would overtake a waiting writer.
      */
     private boolean enter() throws InterruptedException {
         return lock.readLock().tryLock(0, TimeUnit.NANOSECONDS);

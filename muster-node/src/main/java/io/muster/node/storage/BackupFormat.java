@@ -127,8 +127,11 @@ public final class BackupFormat {
     }
 
     /**
-     * Reads all snapshots and returns whether every chunk was decoded. It continues after a failure, because only the
-     * final checksum distinguishes damage from a wrong key.
+     * Reads all snapshots of a backup into {@code sink}, and returns whether every chunk could be decrypted and
+     * decompressed.
+     *
+     * <p>A chunk can fail because the backup is damaged or because the key is wrong. Only the checksum at the end of
+     * the backup tells these cases apart, so reading continues after a failed chunk.
      */
     private static boolean readSnapshots(DataInputStream in, BackupManifest manifest, BackupKeys keys, Sink sink)
             throws IOException {

@@ -31,8 +31,8 @@ record BackupManifest(
     private static final String INVALID = "its manifest is invalid";
 
     /**
-     * Creates the manifest of a new backup. It uses format 1 if the options allow, because older releases can restore
-     * that.
+     * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
+     * encryption uses format version 1, so that older Muster releases can restore it. Any other backup uses version 2.
      */
     static BackupManifest of(Instant time, MusterConfig.Node node, List<Backup.Part> parts, BackupOptions options) {
         return new BackupManifest(

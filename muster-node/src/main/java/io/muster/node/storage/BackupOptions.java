@@ -16,7 +16,10 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         }
     }
 
-    /** Returns the configured options. It reads the key file, so a new key needs no restart. */
+    /**
+     * Returns the backup options from the configuration. Each call reads the file of encryption keys again, so a new
+     * key takes effect without a restart of the node.
+     */
     public static BackupOptions of(MusterConfig config, String description) {
         int level = config.get(StorageKeys.BACKUP_COMPRESSION);
         return new BackupOptions(description, level, BackupKeys.of(config));

@@ -18,8 +18,8 @@ import java.util.Locale;
 public final class DiskSpaceMonitor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /**
-     * The subdirectory whose disk is monitored. If the data spans several disks, the log's disk matters, because writes
-     * stop when it is full.
+     * The subdirectory of the data directory whose free space is monitored. The subdirectories may be on different
+     * disks. The log's disk is the one monitored, because writes stop when the log has no space.
      */
     private static final String DIRECTORY = "log";
     /**

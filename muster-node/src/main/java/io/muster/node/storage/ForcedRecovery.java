@@ -60,8 +60,9 @@ public final class ForcedRecovery {
      */
     private static final int SEGMENT_BYTES = 4 << 20;
     /**
-     * The minimum number of terms by which a forced recovery raises the Raft term. The lost members cannot have been
-     * that many terms ahead of this node.
+     * The minimum amount by which a forced recovery raises the Raft term. The new term must exceed the terms of the
+     * lost members, which this node does not know. The amount is far larger than the number of elections that this node
+     * can have missed.
      */
     private static final long TERMS = 1L << 20;
 
@@ -95,7 +96,10 @@ public final class ForcedRecovery {
                         + " had lost its majority: writes that this node had not received are lost";
     }
 
-    /** Returns the clusters that forced recoveries of this directory have abandoned. */
+    /**
+     * Returns the ids of the clusters to which this data directory belonged before. Each forced recovery abandons the
+     * node's cluster and creates a cluster with a new id.
+     */
     public static List<ClusterId> givenUp(@Nullable LogIdentity known) {
         Successor successor = known == null ? null : known.successor();
         return successor == null
@@ -179,8 +183,11 @@ public final class ForcedRecovery {
     }
 
     /**
-     * Returns the first term after a recovery. It exceeds every term that the old cluster can have reached, so fencing
-     * tokens keep growing, and it tells the state machines the time of the recovery.
+     * Returns the Raft term in which a recovered cluster starts.
+     *
+     * <p>The term is higher than any term that the old cluster can have reached, so fencing tokens derived from terms
+     * keep increasing. The term is normally the current time in epoch seconds multiplied by {@link #TERMS}, so state
+     * machines can compute the time of the recovery from the term.
      */
     static long termAfter(long term, Instant now) {
         return Math.max(ApplyContext.recoveryOf(term) + 2, now.getEpochSecond()) * TERMS;

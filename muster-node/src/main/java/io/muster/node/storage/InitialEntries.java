@@ -36,7 +36,11 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         return groups.stream().filter(group -> !placed.contains(group));
     }
 
-    /** Returns whether every stored group records this directory id for the node in a committed configuration. */
+    /**
+     * Returns whether the stored, committed configurations all list the node {@code key} with the data directory id
+     * {@code data}. Only groups that are replicated on every member count. Returns false if the log holds no such
+     * group.
+     */
     boolean name(long key, long data) {
         Set<Integer> known = log.groups();
         return common().anyMatch(known::contains)
@@ -58,8 +62,11 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Durably writes the first entry of each new group, with the current voters of the other groups or else the initial
-     * voters. A node that knows neither only registers the groups, and gets the entry from their leaders.
+     * Initializes the log of each group that this node does not store yet, and syncs the log.
+     *
+     * <p>A new group's first entry is a configuration. Its voters are copied from an existing group, or are {@code
+     * initialVoters} if no usable configuration is stored. If neither source is available, the group's log starts empty
+     * and the group's leader sends the entry later.
      *
      * @param initialVoters null if this node is not an initial voter
      * @param arrives whether the node is still joining, so that its configurations may be outdated

@@ -68,7 +68,10 @@ record LogOpener(
         }
     }
 
-    /** Returns whether the node has run without writing a built-in log, which means that it used a custom one. */
+    /**
+     * Returns whether the data directory belongs to a node that has been started before but has never written the
+     * built-in log. Such a node must have kept its log in a custom {@link Storage}.
+     */
     static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata metadata) {
         boolean wrote = !identity.cleanStop() || identity.cleanBatchSeq() > 0;
         return metadata.starts() > 0 && !metadata.quarantined() && !wrote && !SegmentedLog.existsIn(device);
@@ -82,7 +85,11 @@ record LogOpener(
         }
     }
 
-    /** Checks that a custom log matches the directory, because such a log does not verify the identity file itself. */
+    /**
+     * Checks that the log of a custom {@link Storage} is consistent with the data directory. For example, a new
+     * directory must not come with a log that holds entries or votes. The built-in log checks itself against the
+     * directory's identity file, but a custom log does not.
+     */
     private void requireMatchingLog(LogStore custom, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         boolean empty = true;
         for (int group : groups) {

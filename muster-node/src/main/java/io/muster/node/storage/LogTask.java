@@ -34,8 +34,9 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
 
         /**
-         * Returns the writes that store the groups' first entries. They are computed once and reused for retries,
-         * because the log may have stored some of them before the disk filled up.
+         * Returns the log writes that store the first entries of the new groups. The list is computed on the first call
+         * and then cached. If the disk fills up, the log may store only some of the writes, and the retry must use the
+         * same list.
          */
         List<Write> writes() {
             List<Write> known = writes;

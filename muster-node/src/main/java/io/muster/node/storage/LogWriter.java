@@ -45,8 +45,9 @@ public final class LogWriter implements Duty {
     private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, wakeSignal);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
     private final List<Write> batch = new ArrayList<>();
-    // The highest write sequence number in the current batch, by group id. Most batches have one group, so a sorted map
-    // is cheap.
+    // The sequence number of each group's last write in the current batch, by group id. After the batch is synced,
+    // these numbers tell the event loop which writes are durable. Most batches hold writes of only one group, so
+    // sorting the map costs little.
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
     private boolean unconfirmed;
@@ -173,7 +174,10 @@ public final class LogWriter implements Duty {
         }
     }
 
-    /** Runs a change outside a batch, and {@code then} once it is durable. On a full disk the task stays queued. */
+    /**
+     * Runs a task that modifies the log separately from the write batches: calls {@code change}, syncs the log and
+     * calls {@code then}. If the disk is full, the task stays at the head of the queue and is retried later.
+     */
     private void writeOutsideBatch(Runnable change, Runnable then, long nowNanos) {
         if (written(change, nowNanos)) {
             open.removeFirst();
@@ -237,7 +241,10 @@ public final class LogWriter implements Duty {
         wakeSignal.park(tasks, unconfirmed || full() ? QUIET_NANOS : WAIT_NANOS);
     }
 
-    /** Closes the log, which records a clean stop so that the next start can trust the last batch. */
+    /**
+     * Closes the log. Closing records a clean shutdown on disk, which tells the next start that the last batch of
+     * entries was written completely.
+     */
     @Override
     public void close() {
         try {

@@ -202,9 +202,11 @@ public record NodeStorage(
     }
 
     /**
-     * Checks that no stored group has a gap between its newest snapshot and the start of its log. Groups in {@code
-     * retired} are skipped, because they are about to be deleted. Groups that start later are included, because repair
-     * is possible only at startup.
+     * Checks that no stored group lacks entries between its newest snapshot and the start of its log. The groups named
+     * in {@code retired} are about to be deleted and are skipped.
+     *
+     * <p>A node can repair its data only during startup. The check therefore also covers the stored groups that the
+     * node will start later.
      */
     private void requireIntact(Collection<Integer> groups, List<String> retired) {
         TreeSet<Integer> all = new TreeSet<>(groups);
@@ -301,7 +303,11 @@ public record NodeStorage(
                 .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
     }
 
-    /** Reconciles the stored metadata with the log, either of which may have been lost. */
+    /**
+     * Returns the node metadata to start with, corrected for a lost log or a lost metadata file. If the log was lost,
+     * the result forbids the node to vote until it is readmitted. If the metadata was lost and the node is the only
+     * voter, the data directory id is recovered from the log.
+     */
     private static NodeMetadata reconcile(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);
         boolean bootstrapped = !found.joins() && !found.met().isEmpty();
@@ -322,8 +328,9 @@ public record NodeStorage(
     }
 
     /**
-     * Creates the marker file which records that a custom storage holds the snapshots. Called after validation, so that
-     * a misconfigured storage leaves no marker.
+     * Creates a marker file in the data directory to record that a custom {@link Storage} holds the snapshots. The
+     * marker prevents later starts with the built-in snapshot store. It is created only after the startup checks have
+     * passed, so that a storage configured by mistake leaves no marker.
      */
     private static void markCustomSnapshots(LogDevice device) {
         if (!device.exists(CUSTOM_MARKER)) {
@@ -338,7 +345,9 @@ public record NodeStorage(
     }
 
     /**
-     * Opens the built-in store, unless a custom one was used. Without its snapshots an intact log would seem damaged.
+     * Opens the built-in snapshot store in the data directory. Throws if the node previously kept its snapshots in a
+     * custom {@link Storage}. The built-in store would lack those snapshots, and the compacted log would then wrongly
+     * be reported as damaged.
      */
     private static SnapshotStore snapshotFiles(LogOwner owner, LogDevice device) {
         if (device.exists(CUSTOM_MARKER)) {
@@ -373,7 +382,11 @@ public record NodeStorage(
         };
     }
 
-    /** Refuses to start a single voter that has lost its log, because no peer has the entries after its snapshot. */
+    /**
+     * Checks that a node whose log was lost can get the entries back from other voters. Throws if a stored snapshot
+     * shows that this node was the only voter of a group, because no other voter then has the entries that followed the
+     * snapshot.
+     */
     private static void requireOtherVoters(SnapshotStore snapshots, String id, NodeMetadata metadata) {
         long self = NodeKey.of(id);
         for (int group : snapshots.groups()) {

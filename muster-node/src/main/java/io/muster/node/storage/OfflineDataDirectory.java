@@ -219,7 +219,10 @@ public final class OfflineDataDirectory implements DataDirectory {
                 .orElseGet(() -> SnapshotStore.open(device, cluster, SnapshotStore.CHUNK_BYTES_MAX));
     }
 
-    /** Returns a read-only device. It is wrapped twice, because a custom storage may substitute a writable device. */
+    /**
+     * Returns read-only access to the files of the data directory. A custom {@link Storage} receives a read-only device
+     * but may return a writable device, so the returned device is made read-only as well.
+     */
     private LogDevice readOnlyDevice() {
         return new ReadOnlyDevice(storage.files(new ReadOnlyDevice(directory)));
     }
@@ -256,8 +259,9 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /**
-     * Adds findings for damaged or missing snapshots. As at startup, an intact snapshot must reach the start of the
-     * log.
+     * Adds a finding to {@code findings} for each damaged or missing snapshot. A group has lost data unless an intact
+     * snapshot covers all entries that were removed from the start of the group's log. A starting node applies the same
+     * rule.
      */
     private static void inspectSnapshots(SnapshotStore snapshots, Map<Integer, Long> bases, List<Finding> findings) {
         boolean lost = any(findings, Meaning.LOST);
@@ -318,7 +322,10 @@ public final class OfflineDataDirectory implements DataDirectory {
         }
     }
 
-    /** Quarantines the node and moves its data to a {@code damaged-N} directory, which it returns. */
+    /**
+     * Records in the node metadata that the node must not vote until it is readmitted, and then moves the log and the
+     * snapshots to a new subdirectory named {@code damaged-N}. Returns that subdirectory.
+     */
     private Path quarantineAndMoveData(LogDevice device, boolean others) throws IOException {
         // Ignores blank metadata, with which a failed start may have replaced a damaged file.
         NodeMetadata known = NodeMetadataFile.peek(device)

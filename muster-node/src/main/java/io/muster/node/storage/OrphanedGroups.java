@@ -65,7 +65,11 @@ public final class OrphanedGroups {
         }
     }
 
-    /** Returns whether retiring a name deletes a group. Retiring the catalog deletes all groups created at run time. */
+    /**
+     * Returns whether listing the name {@code retired} in {@code muster.groups.retired} deletes the group with the
+     * given id. A name deletes the group of that name. The name of the catalog group, which lists the groups created at
+     * run time, also deletes all of those groups.
+     */
     static boolean goesWith(String retired, int id) {
         return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(GroupIds.CATALOG_NAME));
     }

@@ -34,8 +34,8 @@ import java.util.TreeMap;
  */
 public final class ReplicaFloors {
     /**
-     * The result of {@link #floor} for a group whose log this node has never dropped, so that its vote is not
-     * restricted.
+     * The value that {@link #floor} returns if this node may vote in a group whenever the group's configuration lists
+     * it as a voter. This is the normal case, in which the node has never deleted its copy of the group's log.
      */
     public static final long NONE = -1;
 
@@ -73,8 +73,9 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Reads the file at startup, and restores the term and vote of each group whose removal from the log was
-     * interrupted by a crash.
+     * Reads {@code placement.state} at startup and repairs the log from it. When a node gives up a shard, it deletes
+     * the shard's log and then writes the Raft term and vote back. If a crash occurred between those two steps, this
+     * method restores the term and vote from the file.
      *
      * @param emptyLog whether the log is new, in which case the file is obsolete and is deleted
      */
@@ -138,8 +139,12 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Returns the log index up to which a group's configurations give this node no vote, because it has since dropped
-     * the log; or {@link #NONE}.
+     * Returns the highest log index at which a configuration of the group gives this node no right to vote, or {@link
+     * #NONE} if there is no restriction.
+     *
+     * <p>A node that deleted a group's log and later rejoins the group replays old configurations, which may list the
+     * node as a voter. The node no longer has the entries that it acknowledged then, so it must not vote under those
+     * configurations.
      */
     public long floor(int group) {
         Row row = rows.get(group);
@@ -147,11 +152,12 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Checks at startup that this node can run with the shard replicas that it has. Throws if it lacks some although
-     * {@code muster.placement.enabled} is false, which requires every node to hold every shard.
+     * Checks at startup that the stored shard replicas fit the configuration. If {@code muster.placement.enabled} is
+     * false, every node must hold every shard, and this method throws if a shard is missing.
      *
-     * <p>If the node has joined or lost its data, also records that it may vote in a shard only after a configuration
-     * lists its current data directory. An earlier directory of the node may have held that shard.
+     * <p>A node that is joining or has lost its data may have held shards in an earlier data directory. For such a
+     * node, this method also stores a restriction: the node may vote in a shard only after the shard's configuration
+     * lists the current directory.
      *
      * @param found the node's metadata on disk
      * @param next its metadata from this start on

@@ -203,7 +203,10 @@ public final class StagedBackup {
         return backup;
     }
 
-    /** Deletes the staged backup of a node that has joined the cluster restored from it. */
+    /**
+     * Deletes the backup file that was placed in the data directory for a restore, if the file is still there. The file
+     * remains unused when another node has restored the backup and this node has joined that node's cluster.
+     */
     public static void discardUnused(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         if (directory != null && Files.exists(directory.resolve(STAGED))) {
@@ -269,8 +272,9 @@ public final class StagedBackup {
     }
 
     /**
-     * Warns about groups in the backup that the application lacks. Only the manifest has their names; later starts know
-     * just their ids.
+     * Logs a warning that names the groups which are in the backup but not in the application. The backup stores group
+     * names, whereas the data directory stores only numeric ids. The names can therefore be reported only during the
+     * restore.
      */
     private static void warnOfUnused(Backup backup, Collection<Integer> groups) {
         boolean creates = groups.contains(GroupIds.idOf(GroupIds.CATALOG_NAME));

@@ -69,8 +69,9 @@ public final class BulkCompatibility {
     /**
      * Returns whether a peer runs a Muster release that is too old for bulk writes; false if it has never connected.
      *
-     * <p>The handshake has no flag for bulk writes. The flag for node-to-node requests is tested instead, because every
-     * release that sets it also supports bulk writes.
+     * <p>The handshake does not state whether a peer supports bulk writes. It does state whether the peer supports
+     * node-to-node requests. Every release with node-to-node requests also has bulk writes, so this method tests that
+     * flag.
      */
     private boolean isOlder(long peer) {
         HandshakeInfo shown = handshake(peer);

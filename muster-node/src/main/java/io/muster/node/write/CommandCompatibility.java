@@ -76,8 +76,9 @@ public final class CommandCompatibility {
     }
 
     /**
-     * Returns the refusal of a bulk write because a member has never connected, so its release is unknown. The write is
-     * retried until its deadline, because the member may be starting.
+     * Creates the exception that refuses a bulk write because a member has never connected to the leader. Without a
+     * handshake, the leader cannot tell whether the member's release supports bulk writes. The member may just be
+     * starting, so the refused write is retried until its deadline.
      */
     static MusterException unmet(String member, @Nullable CommandId id) {
         return new NotReadyException(
@@ -88,8 +89,9 @@ public final class CommandCompatibility {
     }
 
     /**
-     * Returns whether a refusal says that a member's release lacks the command. Such a call fails at once, because the
-     * upgrade may take long and retries would block later calls.
+     * Returns whether a write was refused because a member runs a release that does not know the command. Such a write
+     * is not retried. Upgrading the member may take a long time, and later writes would be queued behind the retried
+     * write.
      */
     static boolean isVersionRefusal(MusterException refusal) {
         return refusal instanceof NotReadyException && refusal.getMessage().contains(WHY);

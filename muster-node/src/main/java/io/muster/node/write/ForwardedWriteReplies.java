@@ -63,8 +63,9 @@ public final class ForwardedWriteReplies {
     }
 
     /**
-     * Refuses a forwarded write if this node is stopping, or a command if the disk is full or a member cannot apply it.
-     * Returns whether it refused.
+     * Checks whether this leader must refuse a write that another node has forwarded, and if so sends the refusal and
+     * returns true. A stopping node refuses every write. An application command is also refused if the disk is full or
+     * if a member's release cannot apply the command.
      */
     public boolean declined(RemoteCall call, Call.Propose propose, long now) {
         if (node.stopping()) {

@@ -48,7 +48,8 @@ public final class ProposalBatcher {
 
     private long syncingSince;
     private volatile boolean collects;
-    // The callers whose proposals the replica has not accepted or refused yet, in the order in which it answers.
+    // The calls whose proposals the local Raft replica has not yet accepted or refused, oldest first. The replica
+    // answers proposals in order, so each answer belongs to the call at the head of this queue.
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
     // Appended proposals in index order.
     private final ArrayDeque<Accepted> accepted = new ArrayDeque<>();
@@ -96,8 +97,9 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Updates whether proposals are held back, as requested by {@link #pauseUntil}. A node that no longer leads holds
-     * back nothing, so that its callers are redirected to the new leader.
+     * Starts or ends the pause of proposals that {@link #pauseUntil} has requested. The pause applies only while this
+     * node is the leader. After a loss of leadership the waiting proposals are released, so that the replica refuses
+     * them and the writes are retried on the new leader.
      */
     public void updatePause(long now, boolean leads) {
         pauseRequested &= pauseEnd - now > 0;
@@ -105,8 +107,8 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Passes the batch to the replica. While the previous append is being synced, the batch stays open until the next
-     * tick at most.
+     * Passes the collected proposals to the Raft replica. If {@code syncing} is true, the previous append is still
+     * being synced to disk. The batcher then keeps collecting proposals until the sync ends or the next tick begins.
      */
     public void flush(boolean syncing, long tick) {
         if (!syncing || !collects) {
@@ -122,9 +124,12 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Returns whether an fsync is in progress whose completion will wake the event loop, so that a new write need not.
-     * Thread-safe. No wake-up is lost: a caller reads the flag after queuing its write, and the loop checks the queue
-     * after changing the flag.
+     * Returns whether new writes are being collected into a batch while the log is synced to disk. The end of the sync
+     * wakes the event loop. A thread that submits a write therefore does not have to wake the loop if this method
+     * returns true. Thread-safe.
+     *
+     * <p>The submitting thread first queues its write and then calls this method. The loop first changes the flag and
+     * then checks the queue. This order ensures that the loop never overlooks a write.
      */
     public boolean collects() {
         return collects;
@@ -173,7 +178,10 @@ public final class ProposalBatcher {
         return waiters;
     }
 
-    /** Reports all unapplied proposals as lost, because the next leader may overwrite them without notice. */
+    /**
+     * Passes the caller of each appended but unapplied proposal to {@code lost}, after this node has ceased to be the
+     * leader. The next leader may commit or overwrite these entries, so their outcome is unknown.
+     */
     public void leadershipEnded(Consumer<Waiter> lost) {
         while (!accepted.isEmpty()) {
             lost.accept(accepted.removeFirst().waiter);

@@ -22,7 +22,10 @@ import java.util.function.LongSupplier;
 @ConfinedTo("loop")
 public final class SessionOpener {
     private static final long HOLD_NANOS = Duration.ofSeconds(60).toNanos();
-    /** The maximum number of ids reserved for retries. A session cannot have more unanswered sequence numbers. */
+    /**
+     * The maximum number of failed writes whose command ids stay reserved, so that their callers can retry them. It
+     * equals the maximum number of unanswered commands in one session.
+     */
     private static final int HELD_MAX = NodeSession.WINDOW;
 
     private static final long FOR_EVER = Long.MAX_VALUE / 4;
@@ -52,7 +55,11 @@ public final class SessionOpener {
         this.environment = environment;
     }
 
-    /** Returns whether a command's session is ready for it to be sent, and starts to open the session if it is new. */
+    /**
+     * Returns whether a write may be sent to the leader now. Each write belongs to a session, which the replicas use to
+     * detect duplicates, and must wait until that session has been opened. If the session is new, this method starts
+     * opening it.
+     */
     boolean ready(WriteCall call, WriteRouter calls, long now) {
         NodeSession session = call.session;
         if (session == null) {
@@ -93,8 +100,9 @@ public final class SessionOpener {
     }
 
     /**
-     * Gives a write a new command id from this node's current session, and returns that session. The write must
-     * certainly not have been applied, because replicas cannot recognize it as a duplicate under the new id.
+     * Moves a write from an expired session to this node's current session, and returns the current session. The write
+     * gets a new command id, so the replicas cannot recognize it as a duplicate. The caller must therefore be certain
+     * that no earlier attempt of the write was applied.
      */
     NodeSession rebind(WriteCall call) {
         NodeSessions.Allocation allocation = sessions.allocateAndClaim();
@@ -105,7 +113,11 @@ public final class SessionOpener {
         return allocation.session();
     }
 
-    /** Keeps the id of a failed call reserved while its caller may retry. */
+    /**
+     * Handles the command id of a failed write. If the failure is retryable or the write may have been applied, the id
+     * stays reserved for a minute, so that the caller can safely retry with the same id. Otherwise the id is released
+     * at once.
+     */
     void failed(WriteCall call, MusterException failure, long now) {
         NodeSession session = call.session;
         if (session == null || call.kind != EntryKind.COMMAND) {

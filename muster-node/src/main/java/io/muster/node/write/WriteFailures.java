@@ -27,7 +27,11 @@ final class WriteFailures {
         this.election = node.config().timing().electionTimeout();
     }
 
-    /** Remembers a storage failure as the likely cause for the calls up to the given {@link WriteCall#order}. */
+    /**
+     * Remembers {@code refusal} if it reports a storage failure, such as a full disk. If a write that is pending now
+     * later times out for lack of a leader, the storage failure is reported as the likely cause. {@code newestOrder} is
+     * the {@link WriteCall#order} of the most recent write.
+     */
     void onRefusal(MusterException refusal, long newestOrder) {
         if (refusal instanceof StorageException failure) {
             storageFailure = failure;
@@ -35,7 +39,11 @@ final class WriteFailures {
         }
     }
 
-    /** Chooses the refusal that best explains an expired call, which need not be its last one. */
+    /**
+     * Sets the exception to report for a write whose deadline has passed. A write that was never refused itself takes
+     * the reason from {@code ahead}, the refusal of the first write in the queue. A storage failure can cause the lack
+     * of a leader, so a known storage failure is reported in place of a missing leader.
+     */
     void explain(WriteCall call, @Nullable MusterException ahead) {
         if (call.refusal == null && ahead != null) {
             // The refusal of the first waiting call also blocks those behind it.

@@ -67,8 +67,8 @@ public final class WriteRouter {
     /**
      * Creates the router of one group.
      *
-     * @param seed the first of the numbers that match replies to forwarded writes; it differs for each start of the
-     *     process, so that a late reply matches no new write
+     * @param seed the initial value of the counter that gives each forwarded write its request id. The value differs
+     *     for each start of the process, so that a late reply from before a restart is not matched to a new write.
      */
     public WriteRouter(
             int group,
@@ -241,7 +241,9 @@ public final class WriteRouter {
     }
 
     /**
-     * Returns whether to fail at once when the leader is overloaded. Never true if an earlier attempt may still commit.
+     * Returns whether a write that an overloaded leader has refused should fail immediately instead of being retried.
+     * That is the case for a command if the node is configured not to wait under overload, and no earlier attempt of
+     * the command can still be committed.
      */
     private boolean failsFast(WriteCall call) {
         return !node.config().limits().waits() && call.kind == EntryKind.COMMAND && !call.ambiguous;
@@ -369,8 +371,9 @@ public final class WriteRouter {
     }
 
     /**
-     * Resends the call that opens the session, because a reply can be lost on a live connection. That call has no
-     * deadline, and all others wait for it.
+     * Sends the request that opens this node's session again, if the leader has not replied within an election timeout.
+     * A reply can be dropped even though the connection stays open. The request has no deadline and all writes wait for
+     * the session, so a dropped reply would otherwise block writes indefinitely.
      */
     private void resendOpening(long now) {
         WriteCall call = opening;
@@ -396,7 +399,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Retries the calls that this loop iteration has unblocked. */
+    /**
+     * Retries the waiting writes if an event in the current iteration of the event loop allows them to proceed, such as
+     * a change of leader or the opening of the session.
+     */
     public void retryUnblocked(long now) {
         if (woken) {
             woken = false;
@@ -432,7 +438,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Fails all pending calls. {@code definite} creates the failure for those that cannot be in any log. */
+    /**
+     * Fails all pending writes. A write that may have reached a log fails with an unknown outcome. Every other write
+     * certainly had no effect, and fails with the exception that {@code definite} creates.
+     */
     public void close(Function<@Nullable CommandId, MusterException> definite) {
         for (WriteCall call : outstanding) {
             call.fail(call.ambiguous || call.underway ? failures.finalFailure(call) : definite.apply(call.id));
