@@ -28,8 +28,8 @@ final class ApplyFeed {
     }
 
     /**
-     * Continues with the entry after {@code index}, because the state machine is restored from a snapshot that ends
-     * there. Abandons any read of older entries from storage.
+     * Skips all entries up to {@code index}, because the state machine is being restored from a snapshot that includes
+     * them. If older entries are still being read from storage, the result of that read will be ignored.
      */
     void restore(long index) {
         delivered = index;

@@ -19,7 +19,8 @@ final class Configurations {
     }
 
     private final Deque<Configuration> history = new ArrayDeque<>();
-    // Caches the last element, which every step reads several times.
+    // The newest configuration, which is also the last element of {@code history}. It has its own field because the
+    // replica reads it several times for every input.
     private Configuration latest;
 
     /**

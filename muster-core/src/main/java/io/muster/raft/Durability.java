@@ -48,7 +48,10 @@ final class Durability {
         pending.addLast(new Pending(sequence, lastIndex, now));
     }
 
-    /** Records a truncation, so that earlier writes at or after the index no longer count as durable. */
+    /**
+     * Records that the entries from index {@code from} on were removed from the log. Lowers the durable index, and
+     * prevents writes that are still in progress from marking the removed indexes as durable.
+     */
     void truncated(long from) {
         durableIndex = Math.min(durableIndex, from - 1);
         for (Pending each : pending) {

@@ -119,8 +119,9 @@ public sealed interface Effect
     record RefuseRequest(long request, Refusal refusal) implements Effect {}
 
     /**
-     * Reports that a voter has lost entries that it had acknowledged. It may have lost votes too, so the driver must
-     * drop its votes and acknowledgements until it is readmitted.
+     * Reports that a voter has lost log entries that it had acknowledged. The voter may also have forgotten whom it
+     * voted for. The code that runs this replica must therefore discard the voter's votes and acknowledgements until
+     * the voter has been added to the group again.
      *
      * @param peer node key
      * @param index index of an entry that the voter acknowledged and no longer holds

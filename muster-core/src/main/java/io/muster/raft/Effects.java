@@ -104,8 +104,9 @@ public final class Effects {
     }
 
     /**
-     * Records that the writes up to {@code sequence} are durable, and sends the messages that waited for them.
-     * Acknowledgements are cumulative, so only the newest is sent: one per fsync rather than one per entry.
+     * Records that the storage writes up to {@code sequence} are durable, and sends the messages that were waiting for
+     * those writes. If several successful append replies were waiting, only the newest is sent, because it also
+     * acknowledges all earlier entries. A follower thus sends one acknowledgement per fsync.
      */
     void persisted(long sequence, long durableIndex) {
         if (sequence <= persisted) {

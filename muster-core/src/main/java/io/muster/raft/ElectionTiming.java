@@ -17,8 +17,8 @@ package io.muster.raft;
 public record ElectionTiming(
         int heartbeatTicks, int electionTicks, int jitterTicks, int patience, int bindingTicks, int leaseTicks) {
     /**
-     * Checks that the election timeout exceeds the heartbeat interval, that a lease ends before voters may vote again,
-     * and that no value is negative.
+     * Validates the timing. No value may be negative, and the election timeout must exceed the heartbeat interval. A
+     * leader lease must be shorter than {@code bindingTicks}, the time for which followers promise not to vote.
      */
     public ElectionTiming {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
@@ -36,12 +36,16 @@ public record ElectionTiming(
     /** Heartbeat intervals without a message after which a node counts as silent, even if it is connected. */
     private static final int SILENT_HEARTBEATS = 3;
     /**
-     * The maximum time for which an idle group goes without heartbeats, in heartbeat intervals. It bounds the delay if
-     * the notification that should have woken the group is lost.
+     * The maximum time for which the leader of an idle group suspends heartbeats, in heartbeat intervals. Normally a
+     * notification, such as that of a node failure, makes the group resume heartbeats. This limit ensures that they
+     * resume even if the notification is lost.
      */
     private static final int QUIESCENT_HEARTBEATS = 200;
 
-    /** Returns the number of ticks without a message after which the driver reports a node as silent. */
+    /**
+     * Returns the number of ticks without any message from a peer after which the peer is suspected to have failed. The
+     * node then passes {@link Input.PeerSilent} to its replicas.
+     */
     public int silentTicks() {
         return SILENT_HEARTBEATS * heartbeatTicks;
     }

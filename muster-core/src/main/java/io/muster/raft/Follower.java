@@ -97,8 +97,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Handles an append that starts below the base of the log. The compacted entries are committed, so they match the
-     * leader's and can be skipped.
+     * Handles an AppendEntries request that starts in the part of the log that this follower has already compacted.
+     * Compacted entries are committed, so they must equal the leader's entries. They are skipped, and the rest of the
+     * request is handled normally.
      */
     private RoleState onOldAppend(Message.Append message) {
         EntryId base = state.log.base();
@@ -118,8 +119,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Fetches the snapshot only if this log lacks its last entry. Otherwise the log has all earlier entries too, and
-     * the offer shows that they are committed.
+     * Handles the leader's offer of a snapshot. The follower downloads the snapshot only if its log lacks the
+     * snapshot's last entry. A log that has that entry also has all earlier entries, so the follower then just marks
+     * them as committed and acknowledges them.
      */
     @Override
     public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
@@ -215,8 +217,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Returns whether this follower may agree that the leader stops its heartbeats. The follower must be fully caught
-     * up. Its node must also be in contact with the leader's node, so that it would detect a failure of that node.
+     * Returns whether this follower can accept the leader's proposal to suspend heartbeats while the group is idle. The
+     * follower must have stored and committed the leader's whole log. The two nodes must also be in contact, because
+     * without heartbeats only a loss of that contact reveals that the leader has failed.
      */
     private boolean mayQuiesce(Message.Heartbeat message) {
         long last = state.log.lastIndex();
@@ -264,7 +267,11 @@ final class Follower implements RoleState {
         wake(by == state.leader ? state.leaderContact : state.now());
     }
 
-    /** Campaigns without a pre-vote, which would fail because the other voters still hear the leader. */
+    /**
+     * Handles the leader's request to take over leadership. If this follower is eligible and has stored the leader's
+     * whole log, it starts an election at once. The pre-vote is skipped, because voters reject pre-votes while they
+     * have a working leader.
+     */
     @Override
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
         boolean complete = state.log.last().equals(message.last())

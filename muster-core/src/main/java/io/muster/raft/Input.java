@@ -99,9 +99,9 @@ public sealed interface Input {
     record PeerReachable(long peer) implements Input {}
 
     /**
-     * Reports that a peer's node has sent nothing for {@link ElectionTiming#silentTicks}, or is sending again. All
-     * peers are initially silent. An idle group that has stopped its heartbeats detects failures through this input. If
-     * the driver never supplies this input, the group never stops its heartbeats.
+     * Reports that a peer has sent nothing for {@link ElectionTiming#silentTicks}, or has started to send again. An
+     * idle group suspends its heartbeats and relies on this input to detect failed nodes. Every peer counts as silent
+     * until reported otherwise, so a group that never receives this input never suspends its heartbeats.
      *
      * @param peer node key
      * @param silent whether it is silent now
@@ -109,17 +109,20 @@ public sealed interface Input {
     record PeerSilent(long peer, boolean silent) implements Input {}
 
     /**
-     * Reports that this node's process or machine was paused for an election timeout. Another leader may have been
-     * elected meanwhile. A leader that has stopped the heartbeats of its idle group would not otherwise notice that.
+     * Reports that this node's process or machine was paused for at least an election timeout. The other nodes may have
+     * elected a new leader during the pause. A leader normally notices this from missing heartbeat replies, but the
+     * leader of an idle group sends no heartbeats and needs this input.
      *
      * @param since tick of the last loop iteration before the pause
      */
     record StoodStill(long since) implements Input {}
 
     /**
-     * Reports whether this node's id in the newest configuration refers to a different data directory, because the node
-     * lost its data or was removed and has rejoined. Such a node replays the log from the start and must not elect
-     * itself under an old configuration in which it was the only voter. Initially false.
+     * Reports whether the group's newest configuration lists this node with a data directory other than its current
+     * one. This happens when the node has lost its data, or was removed and has rejoined. The initial value is false.
+     *
+     * <p>Such a node must not start elections. It receives the log from the beginning, so it could otherwise elect
+     * itself under an old configuration in which it was the only voter.
      *
      * @param now whether the id currently refers to a different data directory
      */

@@ -31,14 +31,18 @@ final class LeaderLease {
     }
 
     /**
-     * Records that a read has asked for a lease. For the next election timeout, heartbeats ask the voters to withhold
-     * their votes, which establishes and renews the lease.
+     * Records that a client has requested a lease read. For the next election timeout, each heartbeat asks the
+     * followers to promise not to vote for a fixed time. The leader holds a lease while a majority is bound by that
+     * promise.
      */
     void want(long now) {
         wantedUntil = now + demandTicks;
     }
 
-    /** Records the start of a heartbeat round and returns whether it asks voters to withhold their votes. */
+    /**
+     * Records the start of a heartbeat round, and returns whether the round should renew the leader lease. The
+     * heartbeats of such a round ask the followers to promise not to vote for a fixed time.
+     */
     boolean begins(long round, long now) {
         if (givenUp || leaseTicks == 0 || now >= wantedUntil) {
             // A reply to a later round does not prove that the voter received the binding ones.
@@ -66,16 +70,22 @@ final class LeaderLease {
         return end;
     }
 
-    /** Discards the lease when the voters change, because the new voters have not promised to withhold their votes. */
+    /**
+     * Discards the lease because the membership has changed. A lease rests on the promise of a majority not to elect
+     * another leader, and newly added voters have not made that promise.
+     */
     void restart() {
         unconfirmed.clear();
         end = ReplicaState.NEVER;
     }
 
     /**
-     * Disables leases for the rest of this term. Must be called before the leader tells another voter to take over.
-     * Voters elect that successor even if they have promised to withhold their votes. The message may also arrive after
-     * the transfer has timed out, so no later lease of this term is safe.
+     * Disables leases for the rest of this term. Must be called before the leader sends TimeoutNow to transfer
+     * leadership.
+     *
+     * <p>A lease rests on the voters' promise not to elect another leader, but that promise does not apply to the
+     * target of a transfer. A delayed TimeoutNow can start the election even after the transfer has timed out, so no
+     * later lease in this term would be safe.
      */
     void giveUp() {
         givenUp = true;

@@ -60,8 +60,9 @@ public final class Membership {
      */
     public record Member(long key, Standing standing, boolean outgoing, Payload about) {
         /**
-         * Checks that the key is not 0, that the metadata fits {@link Membership#ABOUT_MAX}, and that a member being
-         * removed is an outgoing voter.
+         * Validates the member. The key must not be 0, and the metadata must not exceed {@link Membership#ABOUT_MAX}
+         * bytes. A removed member ({@code GONE}) may be listed only while it still votes in the old half of a joint
+         * configuration.
          */
         public Member {
             if (key == 0 || about.size() > ABOUT_MAX || (standing == Standing.GONE && !outgoing)) {

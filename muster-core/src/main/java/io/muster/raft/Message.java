@@ -116,11 +116,15 @@ public sealed interface Message {
             boolean resting)
             implements Message {
         /**
-         * The round of a heartbeat that only announces the commit index. Replies, which older nodes send, are ignored.
+         * The round number of a heartbeat that only announces the commit index and needs no reply. Nodes that run an
+         * older version of Muster reply anyway, and the leader ignores those replies.
          */
         public static final long NO_ROUND = 0;
 
-        /** Creates an ordinary heartbeat, which neither supports a leader lease nor proposes to stop heartbeats. */
+        /**
+         * Creates an ordinary Raft heartbeat, with {@code binding} and {@code resting} set to false. It does not renew
+         * a leader lease, and it does not propose to suspend heartbeats while the group is idle.
+         */
         public Heartbeat(int group, long from, long to, long term, long round, long commit, long sent) {
             this(group, from, to, term, round, commit, sent, false, false);
         }
@@ -139,7 +143,10 @@ public sealed interface Message {
     record HeartbeatReply(
             int group, long from, long to, long term, long round, long sent, long verified, boolean resting)
             implements Message {
-        /** Creates the reply of a follower that expects further heartbeats. */
+        /**
+         * Creates an ordinary heartbeat reply, with {@code resting} set to false. A follower sets that flag only to
+         * agree that the leader may suspend heartbeats while the group is idle.
+         */
         public HeartbeatReply(int group, long from, long to, long term, long round, long sent, long verified) {
             this(group, from, to, term, round, sent, verified, false);
         }

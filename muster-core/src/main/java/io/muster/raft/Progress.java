@@ -20,18 +20,22 @@ final class Progress {
     private long next;
     private boolean probing = true;
     private boolean probeSent;
-    // The id of the leader's newest append request at the time when the follower last confirmed its match index. If the
-    // follower rejects a later request at or below that index, it has lost entries.
+    // The id of the last append request that the leader had sent when this follower's latest acknowledgement arrived.
+    // Used to tell data loss from a delayed reply. If the follower rejects a request with a higher id because it lacks
+    // an acknowledged entry, the follower has lost data.
     private long confirmedAt;
-    // The id of the leader's newest append request at the time when the follower was last found to have lost entries.
-    // Acknowledgements of requests up to this id may predate the loss.
+    // The id of the last append request that the leader had sent when it detected that this follower had lost entries.
+    // The leader ignores acknowledgements of requests up to this id, because the follower may have sent them before the
+    // loss.
     private long lostAt;
     // The match index at the time of the latest heartbeat reply.
     private long matchAtBeat = -1;
-    // The last index of the first snapshot offered to the lagging follower, or 0 once it has caught up. The leader
-    // defers the compaction of later entries.
+    // The last log index covered by the first snapshot that the leader offered to this lagging follower, or 0 once the
+    // follower has caught up. The follower will need the entries after this index, so the leader postpones compacting
+    // them.
     private long offered;
-    // How many local snapshots have left entries in the log for this follower since its lag last shrank.
+    // The number of times that the leader has postponed log compaction for this follower. The count restarts whenever
+    // the follower's lag reaches a new minimum.
     private int deferrals;
     // The follower's smallest lag so far, in entries.
     private long smallestLag = Long.MAX_VALUE;
@@ -98,10 +102,12 @@ final class Progress {
     }
 
     /**
-     * Returns the index up to which the leader may compact its log. This is {@code base}, or less if this follower is
-     * catching up from a snapshot and still needs earlier entries. Without this limit, a busy leader would compact
-     * those entries during each download, and the follower would never catch up. To bound the log, the limit is lifted
-     * once the follower's lag has not shrunk for {@link #DEFERRALS_MAX} snapshots.
+     * Returns the index up to which the leader may compact its log. The result is the requested index {@code base}, or
+     * less if this follower is catching up from a snapshot.
+     *
+     * <p>The follower needs the entries that follow its snapshot. If a busy leader compacted them during each download,
+     * the follower would never catch up. The log must not grow forever, though, so the leader stops keeping the entries
+     * once the follower's lag has not shrunk for {@link #DEFERRALS_MAX} compactions.
      */
     long compactionLimit(long base) {
         long from = Math.max(match, offered);
@@ -150,9 +156,10 @@ final class Progress {
     }
 
     /**
-     * Returns whether a rejected append should make the leader back up, rather than being ignored as stale. {@code
-     * prevIndex} must be above the match index. While the leader probes for the last matching entry, it must also be
-     * the index of the latest probe.
+     * Returns whether the follower's rejection of an append is current, so that the leader should retry at a lower
+     * index. {@code prevIndex} is the previous log index of the rejected request. The rejection is stale if the
+     * follower has already acknowledged that index. While the leader searches for the last matching entry, the
+     * rejection is also stale unless it is for the index being tried now.
      */
     boolean rejectionCounts(long prevIndex) {
         return prevIndex > match && (!probing || prevIndex == next - 1);
@@ -164,8 +171,9 @@ final class Progress {
     }
 
     /**
-     * Returns whether an acknowledgement may predate a loss of the follower's data. An acknowledgement with request id
-     * 0 is never outdated: it reports a snapshot, which covers only committed entries.
+     * Returns whether the acknowledgement of the given append request must be ignored, because the follower may have
+     * sent it before losing its data. Request id 0 acknowledges an installed snapshot. A snapshot holds only committed
+     * entries, so that acknowledgement is always safe to accept.
      */
     boolean isOutdated(long request) {
         return request != 0 && request <= lostAt;

@@ -14,11 +14,13 @@ final class Quiescence {
     private final ReplicaState state;
     private final Replication replication;
     private long busyAt;
-    // The first of the consecutive heartbeat rounds that proposed to stop heartbeats, or 0 if the last round did not.
+    // The number of the heartbeat round in which the leader began to propose suspending heartbeats, or 0 if the leader
+    // is not proposing that now. A follower's agreement counts only if it answers this round or a later one.
     private long firstProposalRound;
     private boolean quiescent;
-    // Whether the last heartbeat round proposed to stop heartbeats. If so, a follower may have stopped expecting them
-    // even though its reply never arrived.
+    // Whether the leader's latest heartbeats proposed to suspend heartbeats while the group is idle. A follower stops
+    // expecting heartbeats as soon as it accepts the proposal. The leader must allow for that even if it has received
+    // no reply.
     private boolean proposed;
 
     Quiescence(ReplicaState state, Replication replication) {
@@ -41,16 +43,17 @@ final class Quiescence {
     }
 
     /**
-     * Resumes heartbeats if they were suspended. Followers that agreed to the suspension count as heard just now,
-     * because their nodes stayed in contact.
+     * Resumes heartbeats if they were suspended because the group was idle. Sets the last contact time of each follower
+     * that agreed to the suspension to the current tick. Those followers are known to be alive, because a loss of
+     * contact with their nodes would have been reported.
      */
     void end() {
         end(state.now());
     }
 
     /**
-     * Resumes heartbeats if they were suspended. Followers that agreed to the suspension count as last heard at the
-     * tick {@code heard}.
+     * Resumes heartbeats if they were suspended because the group was idle. Advances the last contact time of each
+     * follower that agreed to the suspension to the tick {@code heard}.
      */
     void end(long heard) {
         if (quiescent) {
@@ -112,8 +115,10 @@ final class Quiescence {
     }
 
     /**
-     * Tells the followers that this leader has stepped down, if they may have stopped expecting its heartbeats. The
-     * signal is an unsolicited heartbeat reply. Without it they would not campaign, because this node is still up.
+     * Tells the followers of an idle group that this leader has stepped down. While heartbeats are suspended, a
+     * follower assumes that the leader is in office as long as the leader's node is up. Without this notification the
+     * followers would not start an election. The notification is a {@code HeartbeatReply}, which a follower does not
+     * otherwise receive from its leader.
      */
     void leave() {
         if (proposed) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class Reconfiguration {
     private final ReplicaState state;
     private final Replication replication;
-    // Samples of the commit index: one that is at least an election timeout old, and the latest.
+    // The commit index as it was at least one election timeout ago. A learner must have caught up to this index to
+    // become a voter. The field {@code recentCommit} holds the sample that will replace this one.
     private long olderCommit;
     private long recentCommit;
     private long sampleAt;
@@ -35,10 +36,12 @@ final class Reconfiguration {
     }
 
     /**
-     * Returns the log index that a node must hold before it may become a voter. This is the commit index of an election
-     * timeout ago, since under load no follower has every entry (Raft thesis, section 4.2.1). It is at least the index
-     * of the newest configuration. A node that was demoted after losing its disk therefore cannot qualify with
-     * acknowledgements from before the loss.
+     * Returns the log index that a learner must have stored before it may become a voter. Under load no follower has
+     * every entry, so the requirement is the commit index of one election timeout ago (Raft thesis, section 4.2.1).
+     *
+     * <p>The result is never below the index of the newest configuration entry. A node that was demoted after losing
+     * its disk must therefore acknowledge the entry that demoted it. Acknowledgements from before the loss are not
+     * enough.
      */
     private long needed() {
         return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(olderCommit, state.leaderCommit)));

@@ -149,8 +149,9 @@ public final class Replica {
     }
 
     /**
-     * Returns the next tick at which this replica has work; it may be in the past. The driver may skip earlier ticks if
-     * it passes the current tick before any other input. This keeps thousands of idle groups cheap.
+     * Returns the tick at which this replica's next timer expires, which may be in the past. Until then the replica
+     * needs no periodic {@link Input.Tick}, so thousands of idle groups cost little. Code that skips ticks must pass
+     * the current tick before it passes any other input.
      */
     public long due() {
         return started ? Math.min(state.due(), roleState.due()) : 0;
@@ -180,8 +181,9 @@ public final class Replica {
     }
 
     /**
-     * Returns whether the message is a pre-vote reply. Such a reply may carry an earlier term, because granting a
-     * pre-vote changes no state, so it is matched by round instead.
+     * Returns whether the message is a pre-vote reply. A node does not update its term when it grants a pre-vote, so a
+     * valid reply can carry a lower term than the candidate's. The candidate therefore recognizes stale pre-vote
+     * replies by their round number, not by their term.
      */
     private static boolean preVoteReply(Message message) {
         return message instanceof Message.VoteReply reply && reply.pre();
@@ -224,9 +226,9 @@ public final class Replica {
     }
 
     /**
-     * Reports the current term to the sender of a stale message, so that an old leader steps down. The reply confirms
-     * nothing: the receiver may lead the current term by now and could mistake it for the reply to a new request with
-     * the same number (RD2).
+     * Replies to a message from an earlier term with the current term, so that an outdated leader steps down. The reply
+     * never acknowledges the request. The sender may since have become leader of the current term and reused the
+     * request number. It would then mistake an acknowledgement for the answer to its new request (invariant RD2).
      */
     private void reportTerm(Message message) {
         int group = message.group();
@@ -343,8 +345,9 @@ public final class Replica {
     }
 
     /**
-     * Returns the lease for local reads, or null if there is none. The driver must publish it to readers before it
-     * executes the effects of the same step.
+     * Returns the leader lease, during which reads need not contact other nodes, or null if there is none. After each
+     * {@link #step}, the calling code must make this value visible to reading threads before it executes the step's
+     * effects.
      */
     public @Nullable Lease lease() {
         return halted == null && roleState instanceof Leader leader ? leader.lease() : null;

@@ -27,7 +27,10 @@ final class ReplicaState {
     /** Peers whose node has been heard from recently. */
     final TreeSet<Long> heardPeers = new TreeSet<>();
 
-    /** Collects the effects. The first step replaces it with the driver's buffer. */
+    /**
+     * The buffer for the actions that this replica requests, such as sending a message. The initial value is a
+     * placeholder for the buffer that is passed to the first call of {@link Replica#step}.
+     */
     Effects effects = new Effects();
 
     private boolean bound;
@@ -62,8 +65,9 @@ final class ReplicaState {
     /** Number of upcoming election rounds that use a short timeout because the leader appears to be down. */
     int eagerRounds;
     /**
-     * Whether a candidate with a less complete log has requested a vote since the last leader contact. A witness, which
-     * is a voter without a state machine, campaigns only if this is true.
+     * Whether this replica is a witness that may have to become leader. A witness stores the log but has no state
+     * machine, so it normally starts no elections. This flag is set when a candidate's log turns out to be behind the
+     * witness's log. It is cleared by the next message from a leader.
      */
     boolean needed;
 
@@ -98,8 +102,9 @@ final class ReplicaState {
     }
 
     /**
-     * Sets the buffer that receives this replica's effects. Every call must pass the same buffer, because it holds back
-     * messages until this replica's earlier writes are durable.
+     * Sets the buffer that receives this replica's effects, such as outgoing messages. Every call must pass the same
+     * buffer. The buffer keeps messages that wait for a disk write, and those messages would be lost if the buffer were
+     * replaced.
      */
     void bind(Effects buffer) {
         if (bound && buffer != effects) {
@@ -124,9 +129,11 @@ final class ReplicaState {
     }
 
     /**
-     * Returns whether this replica may campaign. A voter that is being removed may campaign until it knows that its
-     * removal is committed, because it may be the only electable node (Raft thesis, section 4.2.2). A witness, which
-     * has no state machine, may campaign only when another candidate lacks entries of its log.
+     * Returns whether this replica may start an election.
+     *
+     * <p>A voter that is being removed may be the only node that can win. It may therefore start elections until it
+     * knows that its removal is committed (Raft thesis, section 4.2.2). A witness is a voter without a state machine.
+     * It may start an election only after it has seen a candidate whose log is behind its own.
      */
     boolean mayCampaign() {
         boolean wants = config.witness() ? needed : config.timing().patience() > 0;
@@ -165,8 +172,8 @@ final class ReplicaState {
     }
 
     /**
-     * Returns the sequence number of the write that stores the current term and vote, ignoring later writes that only
-     * update the commit hint.
+     * Returns the sequence number of the storage write that saved the current term and vote. Later writes that only
+     * update the saved commit index do not change this number.
      */
     long termSequence() {
         return termSequence;
@@ -263,8 +270,9 @@ final class ReplicaState {
     }
 
     /**
-     * Records a snapshot that was downloaded but need not be installed, if it is newer and matches the log. Storage has
-     * replaced the older snapshots with it, so it is the one to offer to followers.
+     * Records a downloaded snapshot as the newest one, without restoring the state machine from it. Storage keeps the
+     * download in place of older snapshots, so this is the snapshot that followers must be offered from now on. Does
+     * nothing unless the snapshot is newer than the current one and the log contains its last entry.
      */
     void hold(SnapshotMark fetched) {
         if (fetched.last().index() > snapshotIndex() && log.holds(fetched.last())) {
@@ -423,9 +431,9 @@ final class ReplicaState {
     }
 
     /**
-     * Returns the delay before campaigning when there is known to be no leader. The voters campaign one after another,
-     * in an order that they all compute alike and that differs per group. This avoids split votes when thousands of
-     * groups lose their leader at once.
+     * Returns how many ticks this replica waits before it starts an election when the group is known to have no leader.
+     * Each voter waits for a different time, according to its rank. All voters compute the same ranking from the node
+     * keys and the group id. This avoids split votes when thousands of groups lose their leaders at once.
      */
     int campaignDelayTicks() {
         int beat = config.timing().heartbeatTicks();

@@ -94,8 +94,9 @@ final class Replication {
     }
 
     /**
-     * Offers a snapshot to a follower whose next entries are compacted. Like a probe, the offer is repeated after each
-     * heartbeat reply. A witness offers nothing, because its snapshots contain no state.
+     * Offers a snapshot to a follower that needs entries which the leader has already compacted. The offer may be lost,
+     * so it is repeated after each heartbeat reply. A leader that is a witness sends no offer, because a witness has no
+     * state machine and its snapshots hold no application data.
      */
     private void offer(Progress to) {
         to.probe(to.next());
@@ -158,8 +159,9 @@ final class Replication {
     }
 
     /**
-     * Resumes probing after a disconnect or reconnect, which loses the messages in flight. A follower that has not
-     * matched in this term is probed at the same index again, to avoid sending it the whole log.
+     * Restarts replication to a follower after its connection broke or was re-established, because appends in flight
+     * may be lost. Replication normally resumes after the match index. If the follower has acknowledged nothing in this
+     * term, the match index is 0. The next index is then left unchanged, so that the whole log is not sent again.
      */
     void restart(Progress peer) {
         peer.probe(peer.match() == 0 ? peer.next() : peer.match() + 1);
@@ -182,10 +184,11 @@ final class Replication {
     }
 
     /**
-     * Sends an empty append to ask whether the follower's log matches up to {@code wanted}. The append ignores flow
-     * control, because a lost acknowledgement could otherwise leave the window full forever. If that entry is
-     * compacted, the append names the last compacted entry instead, and a follower that rejects it is offered a
-     * snapshot.
+     * Sends an empty append to ask whether the follower's log matches up to index {@code wanted}. The append bypasses
+     * the limit on unacknowledged messages. Otherwise a lost acknowledgement could block replication forever.
+     *
+     * <p>If the leader has compacted the entry at {@code wanted}, it asks about the last compacted entry instead. A
+     * follower that lacks that entry is later offered a snapshot.
      */
     private void askAgain(Progress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());

@@ -59,8 +59,9 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     void onSilent(long peer, boolean silent);
 
     /**
-     * Called when this node resumes from a pause that began at the given tick. Only an idle group that has suspended
-     * its heartbeats needs to react. In other groups the usual timeouts expire.
+     * Called when this node's process resumes from a pause that began at the tick {@code since}. The default does
+     * nothing, because an active group notices the pause when its election timeouts expire. An idle group has suspended
+     * its heartbeats and those timeouts, so its replicas must react here.
      */
     default RoleState onPaused(long since) {
         return this;

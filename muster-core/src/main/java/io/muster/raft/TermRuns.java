@@ -8,8 +8,9 @@ import java.util.Arrays;
  * The term of the base is known; earlier terms are not. Not thread-safe.
  */
 public final class TermRuns {
-    // {@code starts[i]} is the first index of run {@code i} and {@code terms[i]} is its term; both increase strictly.
-    // Run 0 begins with the last compacted entry, or (0, 0) if there is none, so at least one run always exists.
+    // The first log index of each run, where a run is a sequence of entries with the same term. The parallel array
+    // {@code terms} holds the term of each run. Both arrays increase strictly. The first run always exists: it starts
+    // at the last compacted entry, or at index 0 with term 0 if nothing was compacted.
     private long[] starts = new long[8];
     private long[] terms = new long[8];
     private int count = 1;
@@ -112,8 +113,9 @@ public final class TermRuns {
     }
 
     /**
-     * Returns whether the log contains an entry with this index and term. Only then does {@link #startAt} keep the
-     * entries after it, because they belong to the same history.
+     * Returns whether the log contains an entry with the given index and term. The last compacted entry counts as
+     * contained. {@link #startAt} uses this test to decide whether the log agrees with a snapshot, and thus whether the
+     * entries after the snapshot can be kept.
      *
      * @param base the id of the entry to look for
      * @return false if {@code startAt} would discard all entries

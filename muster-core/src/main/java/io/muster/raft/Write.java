@@ -50,8 +50,9 @@ public sealed interface Write extends Effect {
     record TruncateSuffix(int group, long sequence, long from, long term) implements Write {}
 
     /**
-     * Compacts the log up to an entry that a durable snapshot covers. {@link TermRuns#startAt} defines which entries
-     * remain. The result depends only on this record and the log, so storage and replay need no other information.
+     * Removes the log entries up to and including {@code base}, which a durable snapshot covers. If the log does not
+     * contain {@code base}, all entries are removed; see {@link TermRuns#startAt}. Storage can therefore execute this
+     * write, or repeat it during recovery, without reading the snapshot.
      *
      * @param base last entry that the snapshot covers
      */

@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** Minimises the faults of a failed {@link MusterTest}, as {@link Minimiser} does for a randomized run. */
 final class FaultSearch {
     /**
-     * The virtual time by which a rerun may outlast the failed test. A rerun omits some faults, so without a limit the
-     * test could wait forever for the effect of one of them.
+     * How much longer than the original failed test a rerun may take, in simulated time. Reruns skip some faults to
+     * find those that cause the failure. A test that waits for the effect of a skipped fault would never end without
+     * this limit.
      */
     private static final Duration OVERTIME = Duration.ofMinutes(2);
 
-    /** The real time that an abandoned rerun is given to close its CDI containers. */
+    /**
+     * How long to wait, in real time, for a test rerun to close its CDI containers after it was interrupted for taking
+     * too long.
+     */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /** A rerun that reproduced the failure, with the numbers of its faults and its report. */
@@ -50,7 +54,9 @@ final class FaultSearch {
     }
 
     /**
-     * Returns a key for comparing failures: the violated invariant, or else the exception and its lines in the test.
+     * Returns a string that is equal for two failures of the same kind. For an invariant violation, the string is the
+     * invariant's id. For any other failure, it consists of the exception and the stack frames that lie in the test
+     * class.
      */
     private String symptomOf(Throwable failure) {
         Throwable what = failure instanceof SimFailure && failure.getCause() != null ? failure.getCause() : failure;
@@ -98,7 +104,11 @@ final class FaultSearch {
                 && !Thread.currentThread().isInterrupted();
     }
 
-    /** Reruns the test with some faults, on a thread that can be abandoned if the test never ends. */
+    /**
+     * Reruns the test with only the faults whose numbers are in {@code part}. Returns the numbers of the injected
+     * faults if the original failure recurs, and empty otherwise. The test runs on a separate thread, so that the
+     * search can give up on a test that hangs.
+     */
     private Optional<List<Integer>> faultsIfFailing(List<Integer> part) {
         runs++;
         FutureTask<Optional<Repeated>> run = new FutureTask<>(() -> failing(part));

@@ -44,12 +44,12 @@ final class FinalChecks {
 
     private static final long STEP = 50_000;
     /**
-     * The maximum number of open calls that one client may have on one node. It allows for the current attempt and for
-     * earlier attempts that timed out while the node was paused.
+     * The maximum number of unanswered requests that a node may hold for one simulated client. A client sends one
+     * request at a time but retries after a timeout, so several attempts can accumulate on a paused node.
      */
     private static final long CALLS_MAX = 4;
 
-    /** An upper bound on the size of a caller's command, in bytes. */
+    /** An upper bound on the size of a command that a simulated client sends, in bytes. */
     private static final long CALL_BYTES = 4 << 10;
 
     private final SimWorld world;
@@ -137,8 +137,9 @@ final class FinalChecks {
     }
 
     /**
-     * Waits until clients get answers again. The usual timeout starts only once the leader has applied the entries up
-     * to {@code backlog}; until then the leader must keep applying entries.
+     * Runs the simulation until the goal {@code answered} is reached, meaning that client requests succeed again. The
+     * leader may first have to apply old entries, up to the log index {@code backlog}. The leader must make steady
+     * progress on those entries, and the goal's normal timeout starts only afterwards.
      */
     private void awaitBehind(Goal answered, List<NodeView> nodes, long backlog) {
         long end = now() + CATCH_UP;

@@ -77,7 +77,10 @@ public final class LongRun {
         minimise();
     }
 
-    /** Minimises the failures. This is slow, so the table is written first. */
+    /**
+     * Reduces each failed simulation to a small set of faults that still fails, and prints the result. This is slow, so
+     * it runs after the summary table has been written to its file.
+     */
     private void minimise() {
         failures.forEach((seed, failure) -> {
             if (failure instanceof SimFailure whole

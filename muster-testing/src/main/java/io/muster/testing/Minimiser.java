@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reduces a failing seed to a small reproduction. It reruns the seed with fewer faults, fewer callers and a shorter
- * fault phase, and keeps each reduction that still violates the same invariant. It first removes all faults, then whole
- * kinds of faults, then ever smaller chunks of the rest.
+ * Reduces a failing seed to a small reproduction. It reruns the seed with fewer faults, fewer simulated clients and a
+ * shorter fault phase, and keeps each reduction that still violates the same invariant. It first removes all faults,
+ * then whole kinds of faults, then ever smaller chunks of the rest.
  */
 public final class Minimiser {
     /**
@@ -56,7 +56,10 @@ public final class Minimiser {
         this.best = whole;
     }
 
-    /** Returns the smallest reduction of a run found to violate the same invariant, or empty if the run passes. */
+    /**
+     * Runs the simulation that {@code replay} describes and, if it fails, reruns it with fewer faults and clients.
+     * Returns the smallest run found that violates the same invariant, or empty if the original run passes.
+     */
     public static Optional<Minimised> minimise(Replay replay, Budget budget) {
         SwarmRun whole = SwarmRun.attempt(replay);
         return whole.failed().isEmpty() ? Optional.empty() : Optional.of(new Minimiser(whole, budget).search());
@@ -100,7 +103,10 @@ public final class Minimiser {
         return faults.stream().map(Fault::number).toList();
     }
 
-    /** Returns the smallest failing run so far, restricted to the faults injected before its failure. */
+    /**
+     * Returns the settings that reproduce the smallest failing simulation found so far. They enable only the faults
+     * that were injected before that simulation failed.
+     */
     private Replay exactly() {
         return best.replay().only(numbers(best.faults()));
     }
@@ -109,7 +115,10 @@ public final class Minimiser {
         return runs < budget.runs && System.nanoTime() - started < budget.time.toNanos();
     }
 
-    /** Runs a reduced replay. If it violates the same invariant, keeps it as the best result and returns true. */
+    /**
+     * Runs a simulation with the reduced settings {@code part}, and returns whether it violates the same invariant as
+     * the original run. If so, it is recorded as the smallest failing run so far.
+     */
     private boolean fails(Replay part) {
         if (!mayContinue()) {
             return false;
@@ -147,7 +156,8 @@ public final class Minimiser {
     }
 
     /**
-     * Tries to shorten the period in which faults are active. Does nothing if the run already fails within that period.
+     * Tries to reproduce the failure with a shorter fault injection phase. Does nothing if the failure occurs before
+     * that phase ends, because the simulation stops at the failure anyway.
      */
     private void earlierEnd() {
         long end = 1_000 * best.replay().faultMillis();

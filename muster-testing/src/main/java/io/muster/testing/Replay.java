@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seed the seed
  * @param faults numbers of the faults to inject; null for all faults of the seed
- * @param clients maximum number of callers; the seed may choose fewer
+ * @param clients maximum number of simulated clients; the seed may choose fewer
  * @param faultMillis simulated time after which the faults end
  */
 public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients, long faultMillis) {
@@ -37,13 +37,14 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         }
     }
 
-    /** Returns the complete run of a seed. */
+    /** Returns the settings that run the simulation of a seed in full, with all its faults and clients. */
     public static Replay whole(long seed) {
         return new Replay(seed, null, Integer.MAX_VALUE, LONGEST_MILLIS);
     }
 
     /**
-     * Returns the run that the system properties select, by default the complete one.
+     * Returns the simulation settings for a seed, with any limits on faults, clients and duration that the {@code
+     * muster.sim.*} system properties set. Without these properties, the simulation runs in full.
      *
      * @throws IllegalArgumentException if a property is invalid
      */
@@ -70,7 +71,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return parsed;
     }
 
-    /** Returns whether this is the complete run of the seed. */
+    /** Returns whether these settings run the simulation in full, with no limit on its faults, clients or duration. */
     public boolean isWhole() {
         return equals(whole(seed));
     }
@@ -80,7 +81,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return new Replay(seed, new TreeSet<>(numbers), clients, faultMillis);
     }
 
-    /** Returns a copy with at most the given number of callers. */
+    /** Returns a copy that runs at most the given number of simulated clients. */
     public Replay withClients(int most) {
         return new Replay(seed, faults, most, faultMillis);
     }

@@ -22,8 +22,9 @@ public final class Seeds {
     private Seeds() {}
 
     /**
-     * Runs a range of seeds. Stops early after a few failures and minimises them. {@code -Dmuster.sim.faults} and the
-     * related properties select a part of a single seed.
+     * Runs one randomized simulation for each seed in a range. Stops early after a few failures, and reduces each
+     * failure to a small set of faults that reproduces it. If the range has a single seed, system properties such as
+     * {@code -Dmuster.sim.faults} can restrict which faults are injected.
      *
      * @param from first seed
      * @param count number of seeds

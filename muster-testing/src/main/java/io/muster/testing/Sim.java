@@ -56,8 +56,9 @@ public final class Sim implements AutoCloseable {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
-    // Whether close() must still replicate the last entries and compare the replicas. True for a cluster that was
-    // opened without JUnit, until an invariant fails.
+    // Whether {@link #close} must let replication finish and then compare the replicas. The JUnit extension does that
+    // itself, so this flag is set only for a cluster that was opened without JUnit. It is cleared when an invariant is
+    // violated.
     private boolean finishesAtClose;
 
     private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
@@ -388,7 +389,10 @@ public final class Sim implements AutoCloseable {
         return schedule.fired();
     }
 
-    /** Fails if the replicas have diverged, even if the call that detected it swallowed the failure. */
+    /**
+     * Throws {@link SimFailure} if the replicas were found to differ at any time in this simulation. The difference is
+     * recorded when it is detected, so it is reported even if application code caught the original exception.
+     */
     void check() {
         InvariantViolation found = monitor.disagreement();
         if (found != null) {
@@ -432,8 +436,9 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Stops all applications as if by a crash. A cluster from {@link #open} with no violated invariant first runs for
-     * one more second, as in a {@link MusterTest}, so that the last entries are compared too.
+     * Stops the applications on all nodes as if by a crash. If the cluster was created by {@link #open} and no
+     * invariant has been violated, the simulation first runs for one more second. This lets the replicas apply the last
+     * entries, so that their final states are compared, as at the end of a {@link MusterTest}.
      *
      * @throws SimFailure if the replicas differ; the applications are stopped in any case
      */

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     private static final long STEP_MILLIS = 5;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 120);
-    /** The key that each new caller writes once before it is handed to the test. Scenarios do not use this key. */
+    /**
+     * The key to which each new simulated client makes an initial write, before the test uses the client. Tests do not
+     * use this key for their own data.
+     */
     private static final int FIRST_KEY = 1_000_000;
 
     private final ClientOracle oracle = new ClientOracle();
@@ -65,7 +68,9 @@ public final class SimCluster {
         return world.node(number - 1);
     }
 
-    /** Waits for a leader and returns a new caller that has completed one write through it. */
+    /**
+     * Waits for a leader and returns a new simulated client. The client has already completed one write on the leader.
+     */
     public Caller caller() {
         Caller caller = new Caller(oracle, recorder, ++callers);
         Caller.Write first = caller.write(leader(), FIRST_KEY);
@@ -74,10 +79,11 @@ public final class SimCluster {
     }
 
     /**
-     * Returns a new caller that has completed one write, without waiting for all nodes to follow one leader.
+     * Returns a new simulated client that has completed one write on the given node. Unlike {@link #caller}, this
+     * method does not wait until all nodes agree on a leader.
      *
      * @param node the node that receives the first write
-     * @return the caller
+     * @return the client
      */
     public Caller callerAt(SimNode node) {
         Caller caller = new Caller(oracle, recorder, ++callers);
@@ -157,7 +163,8 @@ public final class SimCluster {
     }
 
     /**
-     * Resends a write until it is acknowledged, because a write forwarded to a failed leader is never answered.
+     * Resends a write until it is acknowledged. Retries are needed because a follower may forward the write to a leader
+     * that has failed, in which case no answer arrives.
      *
      * @param write a write that has already been sent
      * @param node the node that receives the retries
@@ -177,7 +184,10 @@ public final class SimCluster {
         await(node.name() + " to lead", 20_000, node::leads);
     }
 
-    /** Waits until all running nodes have applied the same log, then checks their states and the callers' history. */
+    /**
+     * Waits until all running nodes have applied the same log. Then checks that their states are equal, that no
+     * acknowledged write is lost, and that the operations of the simulated clients are linearizable.
+     */
     public void converge() {
         await("equal logs", 20_000, () -> new LogsConverge(
                         List.of(up().stream().map(node -> node.view(0)).toList()))
@@ -266,7 +276,7 @@ public final class SimCluster {
                 .orElse(0);
     }
 
-    /** Checks that the callers' history of each key is linearizable (O10). */
+    /** Checks that the reads and writes of the simulated clients are linearizable for each key (invariant O10). */
     public void checkLinearizable() {
         try {
             new OneOrder().judge(recorder.history());
@@ -276,15 +286,16 @@ public final class SimCluster {
     }
 
     /**
-     * Returns the recorder of the callers' history. A scenario may add its own {@link Models#keyValue} operations.
+     * Returns the recorder that collects the operations of the simulated clients for the linearizability check. A test
+     * may record further operations of the {@link Models#keyValue} model.
      *
-     * @return the recorder of all callers
+     * @return the recorder that all clients share
      */
     public Recorder recorder() {
         return recorder;
     }
 
-    /** Returns the oracle that checks the callers' results. */
+    /** Returns the checker that verifies the results which the simulated clients receive. */
     public ClientOracle oracle() {
         return oracle;
     }

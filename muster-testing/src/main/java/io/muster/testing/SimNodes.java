@@ -188,8 +188,9 @@ public final class SimNodes implements AutoCloseable {
     }
 
     /**
-     * Crashes all nodes, makes a new cluster of the data of one, and wipes the others. They join at their {@link
-     * #restart}.
+     * Simulates disaster recovery from one surviving node. Crashes all nodes, turns the survivor's data into a new
+     * cluster, and wipes the other nodes. Each wiped node joins the new cluster when it is {@linkplain #restart
+     * restarted}.
      *
      * @param survivor such as {@code n1}
      * @throws io.muster.MusterException if that node lacks a part of the state
@@ -259,7 +260,8 @@ public final class SimNodes implements AutoCloseable {
     }
 
     /**
-     * Skips time at no cost, as if all nodes were paused; see {@link Sim#jump}.
+     * Advances simulated time with all nodes paused, so that even days pass in almost no real time; see {@link
+     * Sim#jump}.
      *
      * @param time the amount of time, such as days
      */
@@ -401,7 +403,9 @@ public final class SimNodes implements AutoCloseable {
         }
 
         /**
-         * Sets the groups. Return a map with a defined order, because that of {@code Map.of} differs between runs.
+         * Sets the function that creates a node's state machines, one per Raft group. The function should return a map
+         * with a fixed iteration order. The order of {@code Map.of} differs between JVM runs, which would make the
+         * simulation irreproducible.
          *
          * @param handlers called with the node id at each start; returns a new handler for each group, by name
          * @return this builder
@@ -435,7 +439,8 @@ public final class SimNodes implements AutoCloseable {
         }
 
         /**
-         * Starts only the first nodes, which bootstrap the cluster. The others join at their first {@link #restart}.
+         * Sets how many nodes, counted from {@code n1}, start at once and form the initial cluster. Each remaining node
+         * stays down until the test calls {@link #restart} for it, and then joins the cluster.
          *
          * @param count at least 1; all nodes by default
          * @return this builder

@@ -34,7 +34,10 @@ public final class SwarmRun {
     private static final int CHURN_PERCENT = 65;
     /** One in this many clusters with more than two nodes has a witness. */
     private static final int WITNESS_ONE_IN = 6;
-    /** One in this many clusters without membership changes creates and deletes groups during the run. */
+    /**
+     * The inverse of the probability that a simulation creates and deletes Raft groups while it runs. Applies only to
+     * simulations without membership changes.
+     */
     private static final int TENANTS_ONE_IN = 4;
 
     private static final long TENANTS_SALT = 0x7e4a_2715_0d1eL;
@@ -115,7 +118,7 @@ public final class SwarmRun {
     }
 
     /**
-     * Runs a seed with the faults and callers that the replay selects.
+     * Runs one simulation with the seed, faults and number of simulated clients that {@code replay} specifies.
      *
      * @throws SimFailure if an invariant was broken or the cluster did not recover
      */
@@ -128,7 +131,10 @@ public final class SwarmRun {
         return reached;
     }
 
-    /** Runs a replay and returns the finished run, even if it failed. */
+    /**
+     * Runs the simulation that {@code replay} describes. A failure is stored in the returned object instead of being
+     * thrown.
+     */
     static SwarmRun attempt(Replay replay) {
         SwarmRun run = new SwarmRun(replay);
         run.guarded();
@@ -195,7 +201,7 @@ public final class SwarmRun {
         return schedule.fired();
     }
 
-    /** Returns the number of callers. */
+    /** Returns the number of simulated clients. */
     int clients() {
         return load.clients();
     }

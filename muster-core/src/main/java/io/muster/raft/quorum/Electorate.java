@@ -71,9 +71,9 @@ public final class Electorate {
     }
 
     /**
-     * Returns whether no majority is possible without the voters that match the predicate. During joint consensus this
-     * must hold for both the old and the new voters, because a node may know only one of the two sets. Returns false if
-     * there are no voters.
+     * Returns whether the voters that match {@code refuses} are enough to prevent a majority. During joint consensus
+     * they must prevent a majority of the old voters and also a majority of the new voters. Blocking one set is not
+     * enough, because some nodes may know only the other set. Returns false if there are no voters.
      */
     public boolean blockedBy(LongPredicate refuses) {
         LongPredicate others = refuses.negate();

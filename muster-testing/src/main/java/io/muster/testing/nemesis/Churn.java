@@ -26,8 +26,9 @@ public final class Churn {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration HALF_TIMEOUT = TIMEOUT.dividedBy(2);
     /**
-     * The minimum time between two membership changes or leadership transfers. It exceeds the timeout of such a
-     * request, so no request delays the next. A replay can therefore omit one without shifting the others.
+     * The minimum time between two requests to change the membership or transfer leadership. The time is longer than
+     * the request timeout, so a request never delays the next one. When a failed simulation is rerun with some requests
+     * disabled, the remaining requests therefore keep their start times.
      */
     private static final long PAUSE_MICROS_MIN = 2_200_000;
 
@@ -114,7 +115,10 @@ public final class Churn {
         removed.data().renew();
     }
 
-    /** Chooses random changes. The cluster refuses those that would leave no voter. */
+    /**
+     * Returns a non-empty random list of promotions to voter and demotions to learner. The list may demote every voter,
+     * in which case the cluster rejects the request.
+     */
     private List<MemberChange> draw(SplittableRandom own) {
         List<MemberChange> changes = new ArrayList<>();
         while (changes.isEmpty()) {
@@ -208,8 +212,9 @@ public final class Churn {
     }
 
     /**
-     * Finishes a removal that a fault interrupted. If all groups have removed the node, it is wiped and restarted as a
-     * new member. If only some have, the removal is requested again through {@code other}.
+     * Completes the removal of {@code node} from the cluster if a fault interrupted the removal. If every Raft group
+     * has removed the node, the node is wiped and restarted as a new member. If only some groups have removed the node,
+     * the removal request is sent again, to the node {@code other}.
      */
     private void replaceRemoved(SimNode node, List<SimNode> healthyNodes, SimNode other) {
         int all = world.groups().size();

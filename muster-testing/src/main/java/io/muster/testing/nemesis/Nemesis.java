@@ -38,9 +38,9 @@ public interface Nemesis {
     }
 
     /**
-     * Decides whether a fault may corrupt a node's data now, and if so marks its disk as destroyed. An intact disk is
-     * chosen only one time in five, so that the node first takes part for a while. At most a minority of the disks is
-     * damaged. A damaged disk may always be damaged again.
+     * Returns whether a fault may corrupt a node's disk now, and if so records the disk as corrupted. A disk that is
+     * already corrupted always qualifies. An intact disk qualifies with a probability of 1 in 5, so that most nodes run
+     * normally for a while first. At most a minority of the disks is ever corrupted.
      */
     static boolean mayDestroy(SimWorld world, SimNode node, SplittableRandom random) {
         boolean now = random.nextInt(5) == 0 || world.atlas().isDestroyed(node);

@@ -26,7 +26,10 @@ final class PowerLoss implements Nemesis {
         return true;
     }
 
-    /** Crashes a node, usually during an fsync, where a busy log thread spends most of its time. */
+    /**
+     * Crashes a node. Three times in four, the crash is timed to interrupt a pending fsync. This is realistic, because
+     * a busy log thread spends most of its time in fsync.
+     */
     private static void stop(SimNode node, SimDisk.Loss loss, SplittableRandom random) {
         if (random.nextInt(4) == 0) {
             node.crash(loss);

@@ -172,7 +172,11 @@ public final class Swarm {
         world.scheduler().after(POLL_MICROS, this::restartDownNodes);
     }
 
-    /** Restarts a node. If a replay omits this restart, the node stays down until the faults end. */
+    /**
+     * Restarts a node that is down. During fault injection, each restart is a numbered step of the fault schedule. A
+     * failed simulation can be rerun with some steps disabled, to find the steps that cause the failure. If this
+     * restart is disabled, the node stays down until fault injection ends.
+     */
     private void restart(SimNode node, Downtime down) {
         if (!active || down.over) {
             node.start();
@@ -186,9 +190,11 @@ public final class Swarm {
     }
 
     /**
-     * Ends all faults and brings back a random majority of nodes with intact data; the others stay down or isolated. If
-     * a wiped node has not rejoined yet, all intact nodes are brought back, because readmitting it needs a majority
-     * without it.
+     * Ends fault injection, then restarts and reconnects a random majority of the nodes. Only nodes with uncorrupted
+     * disks are chosen. The other nodes stay down or isolated.
+     *
+     * <p>A wiped node can rejoin only if the other nodes form a majority. If such a node is still waiting to rejoin,
+     * all nodes with uncorrupted disks are therefore restored.
      *
      * @param all whether to restore all nodes, for example because the current voters are unknown
      * @return the nodes that must work from now on

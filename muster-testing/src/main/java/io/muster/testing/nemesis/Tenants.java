@@ -32,7 +32,10 @@ public final class Tenants {
     private static final int LAST_TRIES = 12;
     private static final long PAUSE_MICROS_SPREAD = 400_000;
 
-    /** A planned call. A slow call delays the next one. */
+    /**
+     * A planned request to create, write to or delete a Raft group. Requests run one at a time, so a request may start
+     * later than its planned {@code time}.
+     */
     private record PlannedFault(long time, int number, SplittableRandom random) {}
 
     /** A state machine that lists all written values. */
@@ -53,13 +56,16 @@ public final class Tenants {
     private static final class Tenant {
         private final String name;
         /**
-         * The last value written before the group's deletion was confirmed. Values increase, so a recreated group must
-         * hold only higher ones.
+         * The highest value that the test had written when this group was last deleted. The test writes increasing
+         * numbers. If a new group of the same name holds this value or a lower one, data has survived the deletion.
          */
         private long deletedUpTo;
         /** Whether a group with this name may exist. */
         private boolean exists;
-        /** Whether a deletion has begun and may end at any time. */
+        /**
+         * Whether a request to delete the group was sent but has not been confirmed. The deletion may still take effect
+         * at any time.
+         */
         private boolean deleting;
 
         private final List<Long> acknowledged = new ArrayList<>();

@@ -69,8 +69,9 @@ public final class DiskDamage {
     }
 
     /**
-     * Chooses a random position in the log to which {@link #misplace} can move a write. It avoids the last fsynced
-     * batch, where damage would look like a write torn by a crash. Returns empty if no position was found.
+     * Chooses a random position in the log as the target of a misdirected write, or returns empty if none was found.
+     * The position never overlaps the last fsynced batch of records. Recovery would mistake damage in that batch for a
+     * write torn by a crash.
      */
     public Optional<Place> otherPlace(Place write, SplittableRandom random) {
         List<String> segments = segments();
@@ -91,9 +92,9 @@ public final class DiskDamage {
     }
 
     /**
-     * Chooses a random log write to corrupt, or returns empty if none is suitable. The last fsynced batch is never
-     * chosen, because recovery would mistake damage there for a write torn by a crash and truncate it. For an earlier
-     * write, the following batch proves that the write was complete.
+     * Chooses a random log write to corrupt, or returns empty if none is suitable. Only writes that precede the last
+     * fsynced batch are chosen, because the later batch proves to recovery that they were complete. Recovery would
+     * mistake damage in the last batch for a write torn by a crash, and would truncate the log.
      */
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();

@@ -8,7 +8,10 @@ public final class DiskFaults {
     public enum ForceFailure {
         /** The pages are discarded, so reads return the old durable content. */
         PAGES_DROPPED,
-        /** The pages stay in the cache but are never written, although later fsyncs succeed. */
+        /**
+         * The unsynced pages stay readable in the page cache but never reach the disk. Later fsyncs report success
+         * without writing these pages.
+         */
         PAGES_MARKED_CLEAN,
         /** The pages are written despite the error. */
         PAGES_WRITTEN

@@ -87,7 +87,7 @@ public enum Failpoint {
     SEND_PROPOSE,
     /** The leader answers a forwarded write. */
     SEND_REPLY,
-    /** A caller is about to get its answer. */
+    /** The result of a read or write is about to be returned to the client. */
     ANSWER_CALLER,
     /** Work was queued for the event loop. */
     HAND_TO_LOOP,

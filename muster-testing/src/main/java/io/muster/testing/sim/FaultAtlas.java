@@ -20,8 +20,9 @@ public final class FaultAtlas {
     }
 
     /**
-     * Marks a node's disk as one that faults may corrupt, and returns true. Returns false instead if more than a
-     * minority of the disks would be marked, or if a wiped node has not recovered yet.
+     * Asks for permission to corrupt a node's disk. If permission is granted, records the disk as corrupted and returns
+     * true. Returns false if more than a minority of the disks would be corrupted, or if a wiped node has not recovered
+     * yet.
      */
     public boolean destroy(SimNode node) {
         if (destroyed.contains(node.index())) {
@@ -36,10 +37,12 @@ public final class FaultAtlas {
     }
 
     /**
-     * Marks a node's data as lost until the node has caught up again, and returns true. Returns false instead if the
-     * cluster might not recover. That is so if another wiped node is still catching up, if this disk or too many others
-     * are corrupted, or if a peer has not recorded the id of this node's data directory and so could not detect the
-     * loss.
+     * Asks for permission to wipe a node's data directory. If permission is granted, records the node as wiped and
+     * returns true.
+     *
+     * <p>Returns false if another wiped node is still catching up, or if this disk or too many other disks are
+     * corrupted. The cluster might not recover in those cases. Also returns false if a peer has not yet stored the
+     * unique id of the directory, because peers detect a wipe by a change of that id.
      */
     public boolean lose(SimNode node) {
         List<SimNode> nodes = node.world().nodes();
@@ -65,7 +68,7 @@ public final class FaultAtlas {
         return destroyed.contains(node.index());
     }
 
-    /** Returns the nodes whose disks are not destroyed. */
+    /** Returns the nodes whose disks have not been selected for corruption by a fault. */
     public List<SimNode> intact(List<SimNode> nodes) {
         return nodes.stream().filter(node -> !isDestroyed(node)).toList();
     }

@@ -14,8 +14,9 @@ public final class SimCrash extends Error {
     }
 
     /**
-     * Checks whether a future failed because it caught a simulated crash, and if so schedules that crash of the node.
-     * Returns true in that case, and the caller must then ignore the future's result.
+     * Returns whether a future's {@code failure} was caused by a {@link SimCrash}. A future catches that error before
+     * the simulator can act on it, so this method schedules the crash of the node. If the result is true, the outcome
+     * of the future must be ignored.
      */
     public static boolean caught(@Nullable Throwable failure, SimNode node) {
         SimRun incarnation = node.run();

@@ -23,8 +23,9 @@ public final class SimData {
     public record Backup(SimDisk.Image image, List<Journal> journals) {}
 
     /**
-     * The maximum size of a member's metadata in the initial configuration, where it holds only the node id. Longer
-     * metadata shows that the member's address and data directory id have been recorded.
+     * The size limit, in bytes, of member metadata that holds only a node id, as in the cluster's initial
+     * configuration. The cluster later adds the member's address and the unique id of its data directory. The metadata
+     * is then longer than this limit.
      */
     private static final int UNNAMED_BYTES_MAX = 12;
 
@@ -37,8 +38,9 @@ public final class SimData {
     }
 
     /**
-     * Returns whether this node's committed, durable configuration of every group holds the id of a member's data
-     * directory. The node needs that id to detect that the member was wiped.
+     * Returns whether this node could detect a wipe of {@code member}. Each data directory has a unique id, which a
+     * wipe changes. This node must have the member's directory id in the committed, durable configuration of every Raft
+     * group.
      */
     boolean names(SimNode member) {
         return all().allMatch(replica -> {
@@ -63,8 +65,9 @@ public final class SimData {
     }
 
     /**
-     * Returns a member's metadata in this node's configuration of the first group. After the member was wiped, groups
-     * that have not readmitted it yet still hold its old metadata.
+     * Returns the metadata, such as the address, that this node stores for {@code member} in the configuration of the
+     * first Raft group. Other groups may differ: a group keeps the old metadata of a wiped member until the member
+     * rejoins that group.
      */
     private Payload about(SimNode member) {
         Membership.Member found = replicas.getFirst().status().membership().member(member.key());

@@ -150,8 +150,8 @@ public final class SimDisk implements LogDevice {
     }
 
     /**
-     * Returns a description of a disk failure, such as a failed fsync, after which the running process must not assume
-     * that its writes are durable. Returns null if there was none.
+     * Returns a description of the first failed fsync or partial log write since the node started, or null if there was
+     * none. After such a failure, the node must not assume that its writes are durable.
      */
     @Nullable
     String broken() {
@@ -206,7 +206,10 @@ public final class SimDisk implements LogDevice {
         }
     }
 
-    /** Passes the failpoint before a disk operation, and crashes the machine if a crash is due. */
+    /**
+     * Crashes the simulated machine if a crash is planned for the disk operation that is about to run. {@code place}
+     * identifies the kind of operation.
+     */
     private void operation(Failpoint place) {
         passing.accept(place);
         if (crashCountdown == 0) {

@@ -90,8 +90,8 @@ final class SimFile {
     }
 
     /**
-     * Returns whether the last unsynced write is a batch of log records. A batch is recognized by its length, which is
-     * a whole number of sectors. The write that erases a segment's footer has no such length.
+     * Returns whether the last unsynced write is a batch of log records. The length of a batch is always a multiple of
+     * the sector size. This distinguishes a batch from the write that erases a segment's footer.
      */
     boolean awaitsBatch() {
         return !pending.isEmpty() && pending.getLast().bytes.length % SECTOR == 0;
@@ -164,8 +164,8 @@ final class SimFile {
     }
 
     /**
-     * Returns whether a byte range is untouched by recent writes: those not yet fsynced, and those made durable by
-     * fsync number {@code epoch} or a later one.
+     * Returns whether no recent write overlaps the given byte range. A write is recent if it has not been fsynced, or
+     * if the sequence number of its fsync is at least {@code epoch}.
      */
     boolean isOlderThan(long epoch, int position, int bytes) {
         return pending.stream()
@@ -174,7 +174,10 @@ final class SimFile {
                 && syncedWrites.stream().noneMatch(each -> each.epoch >= epoch && each.overlaps(position, bytes));
     }
 
-    /** Flips a stored bit, and the cached one unless a pending write covers it. */
+    /**
+     * Flips one bit of the file's durable content. The bit also changes in the page cache, unless an unsynced write has
+     * overwritten that byte.
+     */
     void flip(int position, int bit) {
         byte[] flipped = {(byte) (stored[position] ^ 1 << bit)};
         corrupt(position, flipped);

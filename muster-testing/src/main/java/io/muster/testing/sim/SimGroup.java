@@ -32,8 +32,9 @@ public final class SimGroup {
     }
 
     /**
-     * Makes a recovered log the group's new committed history if {@link #rewind} asked for that, and returns whether it
-     * did.
+     * Replaces the committed log that the invariant checkers expect with {@code found}, the log that a node has read
+     * from its disk. This happens only for the first non-empty log after a disaster recovery (see {@link #rewind}).
+     * Returns whether the log was replaced.
      */
     boolean adopts(Ledger found, long term) {
         if (!rewinds || found.last() == 0) {

@@ -21,7 +21,8 @@ final class SimLog implements LogStore {
     private final LogStore log;
     private final TreeMap<Integer, Long> written = new TreeMap<>();
     private final List<Integer> seen = new ArrayList<>();
-    // The last write batch, which is submitted again after a full disk rejected it.
+    // The batch most recently passed to {@link #write}. A node retries a batch if the disk was full. This field
+    // identifies such a retry, so that the writes are not recorded twice.
     private List<Write> given = List.of();
 
     SimLog(SimNode node, LogStore log) {
@@ -89,7 +90,10 @@ final class SimLog implements LogStore {
         written.clear();
     }
 
-    /** Fails if the log continues after a failed fsync or a partial write, when the disk can no longer be trusted. */
+    /**
+     * Throws {@link InvariantViolation} if an fsync has failed or a log write was cut short. The disk cannot be trusted
+     * after such a failure, so the node should have stopped using the log.
+     */
     private void demandUnbroken() {
         String broken = node.disk().broken();
         if (broken != null) {

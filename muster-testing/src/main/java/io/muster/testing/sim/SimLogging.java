@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class SimLogging {
     private static final ThreadLocal<@Nullable SimNode> CURRENT_NODE = new ThreadLocal<>();
     private static final ThreadLocal<Boolean> PRINT_NEXT = ThreadLocal.withInitial(() -> false);
-    // Strong references: a logger that is garbage collected loses its filter.
+    // The loggers whose output is redirected to the simulation trace. This list keeps them from being garbage
+    // collected, which would discard the filters that redirect the output.
     private static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("io.muster.node"),
             Logger.getLogger("io.muster.log"),

@@ -106,7 +106,8 @@ public final class SimNetwork {
     }
 
     /**
-     * Throttles one direction. Removing the limit resets connections with a backlog, so that the fault ends at once.
+     * Limits the bandwidth from one node to another. When the limit is removed, connections that still have queued
+     * frames are reset. Otherwise the queued frames would keep delaying new traffic.
      *
      * @param from sender
      * @param to receiver
@@ -120,7 +121,10 @@ public final class SimNetwork {
         }
     }
 
-    /** Resets connections whose backlog from throttling would otherwise still delay frames. */
+    /**
+     * Resets each connection from one node to another on which frames are still queued because of a bandwidth limit.
+     * The reset discards the queue, so new frames are not delayed.
+     */
     private void unblock(int from, int to) {
         for (int lane = 0; lane < LANES; lane++) {
             if (links[from][to].streams[lane].freeAt > scheduler.now()) {
@@ -135,7 +139,10 @@ public final class SimNetwork {
         notes.clog(from, to, until);
     }
 
-    /** Returns the microseconds since one node could last hear another, assuming continuous keep-alives. */
+    /**
+     * Returns how many microseconds node {@code to} has gone without hearing from node {@code from}. Keep-alive
+     * messages are not simulated individually. The result is 0 as long as the sender runs and the link works.
+     */
     long silence(int from, int to) {
         SimLink link = links[from][to];
         // After a power loss, a restarted node sends nothing on the old connection, although its peer still has it

@@ -92,12 +92,18 @@ public final class SimNode {
         return replicas.get(0).status();
     }
 
-    /** Returns the checkers' view of a group, numbered from 0. It stays valid across restarts. */
+    /**
+     * Returns the state of this node's replica as the invariant checkers read it. {@code group} numbers the Raft groups
+     * from 0. The returned object stays valid when the node restarts.
+     */
     public NodeView view(int group) {
         return replicas.get(group);
     }
 
-    /** Returns the replica with the given production group id. */
+    /**
+     * Returns this node's replica of a Raft group. {@code id} is the group id used in messages and in the log, not the
+     * group's position in the simulator's list.
+     */
     SimReplica replica(int id) {
         return replicas.withId(id);
     }
@@ -206,7 +212,10 @@ public final class SimNode {
         slowness.end();
     }
 
-    /** Counts a pass through a failpoint, and crashes if it is armed. */
+    /**
+     * Records that execution has reached a failpoint, and throws {@link SimCrash} if a crash is planned there for this
+     * visit.
+     */
     void pass(Failpoint place) {
         world.hit(place);
         if (plannedCrash.triggers(place)) {
@@ -318,7 +327,8 @@ public final class SimNode {
     }
 
     /**
-     * Stops the node gracefully, within its shutdown timeout. Advances time, so it must not be called from an event.
+     * Stops the node gracefully, within its shutdown timeout. This method runs the simulator's scheduler while it
+     * waits. The scheduler is not reentrant, so a scheduled action must not call this method.
      */
     public void stop() {
         SimRun now = run;
@@ -401,7 +411,8 @@ public final class SimNode {
     }
 
     /**
-     * Calls the production node, as a caller in the same process does.
+     * Applies a function to the Muster node that runs on this simulated machine, as application code in the node's
+     * process would.
      *
      * @param <T> type of the answer
      * @param call the operation to run on the node
@@ -418,7 +429,10 @@ public final class SimNode {
         return answer.isEmpty() ? null : answer.getFirst();
     }
 
-    /** Runs a check whose failure ends the simulation, even where an exception would be swallowed, as in a future. */
+    /**
+     * Runs a check and, if the check throws, reports the exception directly to the scheduler, which fails the
+     * simulation. Use this where a thrown exception would be swallowed, such as in the callback of a future.
+     */
     public void guarded(Runnable check) {
         world.scheduler().guarded(check);
     }

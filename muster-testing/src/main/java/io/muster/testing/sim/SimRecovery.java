@@ -21,14 +21,17 @@ public final class SimRecovery {
         this.world = world;
     }
 
-    /** {@return the configuration that all nodes need since the last recovery} */
+    /**
+     * {@return the configuration properties that every node must be started with after the last disaster recovery, such
+     * as the path of the backup}
+     */
     public Map<String, String> keys() {
         return keys;
     }
 
     /**
-     * {@return whether the current cluster was created by {@link #forceNewCluster}, so that nodes join it instead of
-     * bootstrapping}
+     * Returns whether the current cluster was rebuilt from one surviving node by {@link #forceNewCluster}. If so, the
+     * other nodes must join the survivor instead of bootstrapping a cluster.
      */
     public boolean isForced() {
         return forced;

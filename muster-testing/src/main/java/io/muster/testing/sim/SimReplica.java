@@ -28,8 +28,8 @@ final class SimReplica extends ReplicaNodeView {
     // Whether the replica has been created since the node last started.
     private boolean stepping;
     private boolean forgotten;
-    // The record of this replica's storage writes from before the node deleted its log. Until the deletion is durable,
-    // a restart may still recover that log.
+    // A copy of the expected log and hard state, taken just before the node deleted this replica's log. A crash can
+    // undo a deletion that has not been fsynced. The recovered log is then checked against this copy.
     private @Nullable Journal beforeDrop;
 
     SimReplica(SimNode node, SimGroup group) {
@@ -52,7 +52,10 @@ final class SimReplica extends ReplicaNodeView {
         stepping = false;
     }
 
-    /** Records that the group was deleted, so that the next start may recover an empty log. */
+    /**
+     * Records that this replica's Raft group was deleted. If the node finds an empty log at its next start, the
+     * invariant checkers do not report data loss.
+     */
     void forgotten() {
         forgotten = true;
     }
@@ -137,8 +140,8 @@ final class SimReplica extends ReplicaNodeView {
     }
 
     /**
-     * Returns whether the idle replica has suspended heartbeats. Its status then gives a future tick as the time of the
-     * last quorum contact.
+     * Returns whether the replica has suspended heartbeats because its group is idle. Such a replica reports a time in
+     * the future as its last contact with a quorum, which is what this method tests.
      */
     boolean isQuiescent() {
         return status.quorumContact() > tick;
@@ -197,8 +200,9 @@ final class SimReplica extends ReplicaNodeView {
     }
 
     /**
-     * Notifies the invariant checkers of a read that is served without a new heartbeat round. A violation fails the
-     * simulation directly, because an exception thrown here would only fail the reader's future.
+     * Runs the invariant checks for a read that the replica serves without contacting other nodes, such as a lease
+     * read. A violation is reported directly to the scheduler. If it were thrown, it would fail only the read and not
+     * the simulation.
      */
     void known(Consistency level) {
         node.guarded(() -> group.checkers().known(this, level));

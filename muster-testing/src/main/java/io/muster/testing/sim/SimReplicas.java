@@ -37,8 +37,8 @@ final class SimReplicas {
     }
 
     /**
-     * Returns the replica with the given production group id. Nodes open their groups in different orders, and may lack
-     * some.
+     * Returns the replica of the Raft group that has the given id in messages and in the log. The id is not a list
+     * position, because nodes open their groups in different orders and need not host every group.
      */
     SimReplica withId(int id) {
         for (int i = 0; i < ids.length; i++) {

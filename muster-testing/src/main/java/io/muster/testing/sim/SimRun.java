@@ -152,7 +152,10 @@ final class SimRun implements NodeEnvironment, StepObserver {
         later(node.hop() * ANSWER_TURNS, task);
     }
 
-    /** Schedules a task. It is deferred while the node is paused, and dropped if this incarnation ends. */
+    /**
+     * Schedules a task to run on this node after {@code micros} of simulated time. If the node is paused then, the task
+     * waits until the pause ends. If the node's process ends first, the task never runs.
+     */
     private void later(long micros, Runnable task) {
         node.scheduler().after(micros, () -> {
             long still = node.slowness().pausedUntil() - node.scheduler().now();
@@ -318,7 +321,10 @@ final class SimRun implements NodeEnvironment, StepObserver {
         return null;
     }
 
-    /** Records a disk failure and checks that its message gives the location on disk. */
+    /**
+     * Records a disk error of this node. Fails the simulation if the exception's message does not state the file offset
+     * of the error.
+     */
     void fails(String what, RuntimeException failure) {
         String text = String.valueOf(failure.getMessage());
         node.trouble(what, text);
@@ -357,8 +363,9 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     /**
-     * Returns the time until which a worker thread cannot run, because its node is paused or the disk that it uses is
-     * stalled. {@code turn} identifies the worker.
+     * Returns the simulated time until which a worker thread is blocked. A pause of the node blocks all workers. A disk
+     * stall blocks only the workers that use the disk. {@code turn} identifies the worker by the failpoint at the start
+     * of its loop.
      */
     long heldUntil(Failpoint turn) {
         boolean usesDisk = turn == Failpoint.TURN_OF_LOG

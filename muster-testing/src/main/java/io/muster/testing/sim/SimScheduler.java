@@ -55,7 +55,8 @@ public final class SimScheduler implements InstantSource {
     }
 
     /**
-     * Sets a time limit after which any wait throws {@link AssertionError}. Does not affect the events.
+     * Sets a limit on simulated time. Once the limit has passed, any attempt to run the scheduler throws {@link
+     * AssertionError}. Setting a limit does not change the order or timing of events.
      *
      * @param time the limit, in microseconds since the start
      */

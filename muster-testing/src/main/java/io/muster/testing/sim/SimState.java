@@ -4,7 +4,10 @@ import io.muster.spi.CommandHandler;
 
 /** The state machine of one node incarnation. It starts empty and is rebuilt from the log. */
 public interface SimState extends CommandHandler {
-    /** Returns the serial of the write that set a key, or 0 if the key is absent. */
+    /**
+     * Returns the value stored under a key, or 0 if the key is absent. The value is the unique number of the test write
+     * that last set the key.
+     */
     long value(int key);
 
     /** Returns the index of the last applied command, or 0. */

@@ -100,8 +100,8 @@ final class SimTask extends Thread {
     }
 
     /**
-     * Schedules a waiting task to resume after a thread hand-off delay. A running task needs no wake-up, because it
-     * checks its condition before it waits.
+     * Schedules this task to resume after a short simulated delay, if it is waiting. Does nothing if the task is
+     * running. No wake-up is lost, because a task always checks the condition that it needs before it starts to wait.
      */
     void wake() {
         if (!woken && !hasTurn && !ended && !killed) {
@@ -141,8 +141,9 @@ final class SimTask extends Thread {
     }
 
     /**
-     * Terminates the task by making its current wait throw {@link SimCrash}. A task that has ended its own process gets
-     * the error at its next call.
+     * Terminates this task by throwing {@link SimCrash} from the method in which the task is waiting. If the task
+     * itself caused the crash, it is still running. The error is then thrown when the task next calls into the
+     * simulator.
      */
     void kill() {
         killed = true;

@@ -78,7 +78,11 @@ final class SimTasks {
         }
     }
 
-    /** Rethrows a simulated crash, and fails the test on a failed assertion. The caller logs any other failure. */
+    /**
+     * Handles an exception thrown by a task of a simulated node. A {@link SimCrash} is rethrown. A failed assertion or
+     * a violated invariant fails the simulation. For any other exception this method returns, and the calling code must
+     * log the exception.
+     */
     void rethrowIfFatal(Throwable failure) {
         if (failure instanceof SimCrash crash) {
             throw crash;

@@ -41,7 +41,8 @@ final class SimTransport implements Transport {
     private final SimRun run;
     private final TransportConfig config;
     private Set<Long> known = Set.of();
-    // The configured peer addresses that have no node id. {@code asked} holds those that have not answered a probe yet.
+    // The peer addresses that were configured without a node id. The transport contacts each of them to learn which
+    // node listens there. The field {@code asked} holds the addresses that have not answered yet.
     private Set<PeerAddress> unnamed = Set.of();
     private final Set<PeerAddress> asked = new HashSet<>();
     private final SimNode node;
@@ -60,7 +61,11 @@ final class SimTransport implements Transport {
         this.up = new boolean[SimNetwork.LANES][node.world().nodes().size()];
     }
 
-    /** Performs the membership and directory id checks of the production handshake. */
+    /**
+     * Returns whether this node accepts a connection from the node that owns {@code other}. The other node must be a
+     * known peer and must pass the same handshake checks as in production. Those checks use the unique id of the peer's
+     * data directory to detect that the directory was replaced.
+     */
     boolean admits(SimTransport other) {
         if (!known.contains(other.node.key())) {
             // Unknown nodes are rejected.

@@ -27,8 +27,8 @@ final class SimWorker implements Worker {
     private boolean stopping;
     private boolean ended;
     private boolean inTurn;
-    // The time of the next iteration that a wake-up has scheduled. It is separate from the time at which the worker's
-    // sleep ends, because a wake-up does not cancel that timer.
+    // The simulated time at which this worker will run because another thread woke it, or {@code NEVER}. A wake-up does
+    // not cancel the worker's sleep timer, so the timer has its own field, {@code timerAt}.
     private long wokenAt = NEVER;
     private long timerAt = NEVER;
     private int wakes;

@@ -148,8 +148,8 @@ public final class SimWorld {
     }
 
     /**
-     * Records that no more faults will be injected. The scheduled end of an earlier partition then no longer heals the
-     * network.
+     * Records that the fault injection phase is over. Each injected partition has a timer that restores all network
+     * links. From now on these timers do nothing, so a node that the test isolates stays isolated.
      */
     public void calm() {
         calm = true;
@@ -171,7 +171,8 @@ public final class SimWorld {
     }
 
     /**
-     * Skips time by pausing all nodes, so that the cost does not depend on the amount.
+     * Advances simulated time with all nodes paused. Paused nodes process no ticks or heartbeats, so a long jump takes
+     * no more real time than a short one.
      *
      * @param micros the amount of time
      */
@@ -200,7 +201,10 @@ public final class SimWorld {
         return kinds;
     }
 
-    /** Notifies a node's replicas of the groups created at run time that the node is starting. */
+    /**
+     * Marks a node's replicas as not yet initialized, because the node is starting. Covers only the Raft groups that
+     * were created at run time.
+     */
     void starting(int node) {
         created.values().forEach(group -> group.replica(node).starting());
     }

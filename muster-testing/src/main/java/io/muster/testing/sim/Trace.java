@@ -36,7 +36,9 @@ public final class Trace {
     @FunctionalInterface
     public interface Listener {
         /**
-         * Called with a node or the network, and its event. The event is empty if the node was only chosen as a target.
+         * Receives one trace event. {@code who} is a node name or {@code "network"}, and {@code what} describes the
+         * event. {@code what} is an empty string if the call only reports that a fault has selected the node as its
+         * target.
          */
         void heard(String who, Object what);
     }
