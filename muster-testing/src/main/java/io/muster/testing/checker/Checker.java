@@ -68,8 +68,9 @@ public abstract class Checker implements Invariant {
     public void reading(NodeView node, long index, long applied) {}
 
     /**
-     * Called when a node serves a read without a new heartbeat round. The node relies instead on a lease, on an earlier
-     * round or on the index that the client's session has seen.
+     * Called when a node serves a read without first confirming the commit index with other nodes. Depending on {@code
+     * level}, the node relies on a leader lease, on a recent confirmation, or on the highest log index that the client
+     * has already seen.
      */
     public void known(NodeView node, Consistency level) {}
 

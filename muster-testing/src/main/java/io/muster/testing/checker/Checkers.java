@@ -109,7 +109,10 @@ public final class Checkers extends Checker {
                 new CampaignByNewestConfig()));
     }
 
-    /** Returns the checkers that need only one node's state, for use in exhaustive searches. */
+    /**
+     * Returns the invariant checkers that examine a single replica and need no view of the other nodes. They are used
+     * by tests that explore all input sequences exhaustively.
+     */
     public static Checkers ofOneNode() {
         return new Checkers(List.of(
                 new LeaderAppendOnly(),

@@ -38,7 +38,10 @@ public final class CommittedLog {
         extend(recovered, recovered.last(), term);
     }
 
-    /** Appends the entries that a node newly reports as committed. The caller has already compared the earlier ones. */
+    /**
+     * Copies the newly committed entries, up to index {@code commit}, from a node's log to this log. The calling code
+     * must already have checked that the two logs agree on the earlier entries.
+     */
     void extend(Ledger from, long commit, long leaderTerm) {
         long old = log.last();
         for (long index = old + 1; index <= commit; index++) {

@@ -93,7 +93,10 @@ final class ConfigInForce extends Checker {
         }
     }
 
-    /** Stores the replica's own instance, so that later comparisons succeed by identity. */
+    /**
+     * Replaces this checker's copy of the node's newest configuration with the equal object that the replica holds. The
+     * two are compared after every input, and comparing an object with itself is fast.
+     */
     @Override
     public void wrote(NodeView node) {
         Deque<Placed> log = logs.of(node);
@@ -101,7 +104,10 @@ final class ConfigInForce extends Checker {
         log.addLast(new Placed(node.status().membershipIndex(), node.status().membership()));
     }
 
-    /** Checks that at most one change is uncommitted. Uses the global commit index, since a new leader's may lag. */
+    /**
+     * Checks that a leader's log has at most one uncommitted configuration entry. A new leader may not yet know which
+     * entries are committed, so the check uses the highest commit index of any node.
+     */
     private void demandOneChange(NodeView node, Deque<Placed> log) {
         long known = Math.max(node.status().commit(), committed.last().index());
         int open = 0;

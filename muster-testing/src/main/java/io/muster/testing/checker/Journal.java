@@ -161,9 +161,9 @@ public final class Journal {
     }
 
     /**
-     * Returns whether the node's durable log matches {@code other} up to the index, or did so before the data directory
-     * was wiped or rolled back. The earlier log counts because an acknowledgement of its entries may still be in
-     * flight.
+     * Returns whether the node has durably stored the entries of {@code other} up to the index. Entries that the node
+     * lost when the simulation wiped or rolled back its disk also count. The node may have acknowledged them before the
+     * loss, and the leader may rightly act on that acknowledgement.
      */
     boolean held(Ledger other, long index) {
         return durable.agrees(other, index) || lost.agrees(other, index);

@@ -35,8 +35,9 @@ final class LeaseKept extends Checker {
         private long boundUntil = Long.MIN_VALUE;
         private long term;
         private long vote;
-        // The last term in which this node sent lease heartbeats. {@code rounds} holds the first such round of each
-        // tick, and {@code heard} the newest round that each voter received.
+        // The last term in which this node, as leader, sent heartbeats that renew its lease. The fields {@code rounds}
+        // and {@code heard} describe that term: when the heartbeat rounds were sent, and the newest round that each
+        // voter received.
         private long ledTerm;
         private final Deque<Round> rounds = new ArrayDeque<>();
         private final Map<Long, Long> heard = new HashMap<>();

@@ -40,8 +40,9 @@ public final class Ledger {
     }
 
     /**
-     * Marks the entries up to {@code next} as compacted; that entry must be committed. If this log lacks it, the
-     * content is replaced by the entries of {@code committed} up to it, as when a snapshot is installed.
+     * Marks the entries up to {@code next} as compacted. The entry {@code next} must be committed. If this log does not
+     * contain {@code next}, the node is installing a snapshot. This log is then replaced by a copy of {@code committed}
+     * that ends at {@code next}.
      */
     public void startAt(EntryId next, Ledger committed) {
         if (next.index() == 1 && committed.last == 0 && termAt(1) == next.term()) {

@@ -18,7 +18,10 @@ final class NoPhantom implements CallChecker {
         return "O1";
     }
 
-    /** Checks that a write was attempted. The message is built lazily because this runs for every entry. */
+    /**
+     * Throws {@link InvariantViolation} unless a client has issued the write with this serial number. The check runs
+     * for every log entry, so {@code what} builds the failure message only when it is needed.
+     */
     private void demand(long serial, Supplier<String> what) {
         if (history.attempt(serial) == null) {
             throw new InvariantViolation(id(), what.get() + ", but no client issued write " + serial);

@@ -12,8 +12,8 @@ import io.muster.testing.linear.Verdict;
  */
 public final class OneOrder implements Invariant {
     /**
-     * The step limit of the search. It exceeds the default because seed 4002492 needs 24 million steps for one key
-     * (15,890 operations, 32 of unknown outcome).
+     * The maximum number of steps of the linearizability search for one key. The default limit is too low for some
+     * simulations: seed 4002492 needs 24 million steps for 15,890 operations, 32 of them with an unknown outcome.
      */
     private static final long STEPS_MAX = 5 * Linearizability.STEPS_MAX;
 

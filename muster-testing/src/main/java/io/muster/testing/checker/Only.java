@@ -12,6 +12,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface Only {
-    /** The input, message and write types of interest. A step caused by a message has the message's type. */
+    /**
+     * The types of input, message or storage write for which the annotated method is called. An input that delivers a
+     * message is matched by the type of the message.
+     */
     Class<?>[] value();
 }

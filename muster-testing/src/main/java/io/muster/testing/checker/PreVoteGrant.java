@@ -16,7 +16,8 @@ final class PreVoteGrant extends Checker {
 
     /** The state of a voter's current incarnation. */
     private static final class Voter {
-        // By candidate and round: whether any delivery of that request could legally be granted.
+        // Whether this voter was allowed to grant each recent pre-vote request, keyed by candidate and election round.
+        // The network can deliver a request twice. The value is true if a grant was allowed at any of the deliveries.
         private final Recent<Boolean> grantable = new Recent<>();
         private long now;
         private long contact = NEVER;

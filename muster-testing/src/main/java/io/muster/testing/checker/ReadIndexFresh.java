@@ -23,7 +23,8 @@ final class ReadIndexFresh extends Checker {
     private static final class ReadRequest {
         private final long committed;
         private final boolean byLease;
-        // The leader's term and last sent round when the read arrived.
+        // The leader's term when the read reached the leader. The field {@code begun} holds the last heartbeat round
+        // sent by then. Only a later round can confirm the read.
         private long term;
         private long begun;
         private @Nullable Electorate electorate;
@@ -48,7 +49,8 @@ final class ReadIndexFresh extends Checker {
     private static final class Rounds {
         private long term;
         private long left;
-        // Parallel arrays, which avoid the boxing of a map.
+        // The keys of the peers that have received a heartbeat. The parallel array {@code heard} holds the newest round
+        // that each peer received. Arrays are used because a map would box the values.
         private long[] listeners = new long[4];
         private long[] heard = new long[4];
         private int count;

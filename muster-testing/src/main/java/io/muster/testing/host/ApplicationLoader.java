@@ -18,8 +18,9 @@ final class ApplicationLoader extends ClassLoader {
     private static final String EXTENSIONS = "META-INF/services/jakarta.enterprise.inject.spi.Extension";
 
     /**
-     * Matches the Helidon CDI extensions that are hidden because a simulated application has no HTTP server. These are
-     * all but the configuration extension; even fault tolerance depends on the server's metrics.
+     * Matches the class names of the Helidon CDI extensions that a simulated application must not load. The application
+     * has no HTTP server, and every Helidon extension except the one for configuration depends on that server. Fault
+     * tolerance, for example, needs the server's metrics.
      */
     private static final Pattern OF_SERVER =
             Pattern.compile("^\\s*io\\.helidon\\.microprofile\\.(?!config\\.)", Pattern.MULTILINE);

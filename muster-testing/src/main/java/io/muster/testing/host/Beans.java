@@ -65,8 +65,9 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
     }
 
     /**
-     * Returns whether a key of the configuration files should be passed to the simulated application. Authentication
-     * and TLS keys are left out. So are the keys of beans that the test omits, because the node would reject them.
+     * Returns whether a property from the application's configuration files should be passed to a simulated node.
+     * Authentication and TLS properties are excluded, because simulated nodes have no sockets. Properties of beans that
+     * the test does not deploy are also excluded, because a node rejects settings for unknown beans.
      */
     boolean configures(String key) {
         // Simulated nodes have no sockets, and the credential files of production need not exist here.

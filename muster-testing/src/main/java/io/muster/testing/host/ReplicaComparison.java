@@ -24,15 +24,17 @@ final class ReplicaComparison {
                     + " LinkedHashMap";
 
     /**
-     * The number of entries for which replicas wait a real millisecond before applying, so that a command that reads
-     * the system clock gives different results. The number is large enough to reach the bean methods of a typical test,
-     * and small enough to cost under a second.
+     * The number of log entries that are tested for dependence on the system clock. Once one replica has applied such
+     * an entry, the others wait for the next real millisecond. A command that wrongly reads the clock then gives
+     * different results, and the test fails. The number covers the writes of a typical test and adds less than a
+     * second.
      */
     private static final int TIMED_MAX = 200;
 
     private final String name;
     private final TreeMap<Long, Step> steps = new TreeMap<>();
-    // The second and later commands of bulk writes, by index.
+    // The expected outcomes for log entries that hold several commands, by log index. Each list starts with the entry's
+    // second command. The outcome of the first command is in {@code steps}.
     private final Map<Long, List<Step>> laterParts = new HashMap<>();
     private final Map<CommandId, Long> executed = new HashMap<>();
     // The wall-clock time at which each entry was first applied, for the first {@link #TIMED_MAX} entries.
@@ -79,7 +81,11 @@ final class ReplicaComparison {
         return executed.containsKey(id);
     }
 
-    /** Waits for the next real millisecond, so that a command that reads the clock diverges between replicas. */
+    /**
+     * Waits until the system clock has advanced past the time at which another replica first applied the entry at
+     * {@code index}. A command that wrongly reads the clock then gives a different result on this replica, which
+     * exposes the bug.
+     */
     void letTimePass(long index) {
         Long first = timed.get(index);
         while (first != null && System.currentTimeMillis() <= first) {

@@ -33,8 +33,9 @@ public final class Settings implements AutoCloseable {
     }
 
     /**
-     * Installs a configuration, until closed, for code that the test runs outside any application. The test thread gets
-     * its own class loader meanwhile, because the common loader is shared.
+     * Installs a MicroProfile Config for code that the test runs outside the simulated nodes. A configuration is
+     * registered per class loader, and other tests share the usual loader. The test thread therefore gets its own
+     * context class loader until the returned object is closed.
      */
     public static Settings ofTest(Map<String, String> keys) {
         Thread test = Thread.currentThread();

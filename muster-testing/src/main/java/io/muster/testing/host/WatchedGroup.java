@@ -67,8 +67,9 @@ final class WatchedGroup implements Group {
     }
 
     /**
-     * Fails the calls in flight after a simulated crash of their node. In production the callers would die with the
-     * process, but here the test is still waiting for them.
+     * Fails the pending writes of this group after a simulated crash of its node. In production, the threads that wait
+     * for these writes would die with the process. In a simulation, the waiting test thread survives and needs an
+     * answer.
      */
     void crashed() {
         List.copyOf(open.values())

@@ -71,7 +71,10 @@ final class WatchedHandler implements CommandHandler {
         return result;
     }
 
-    /** Applies a command under the application's class loader, since all replicas share the test thread. */
+    /**
+     * Applies a command with the context class loader set to that of this replica's application. All simulated nodes
+     * run on the test thread, so the loader must be switched for each command.
+     */
     private byte[] within(byte[] command, ApplyContext context) {
         Thread thread = Thread.currentThread();
         ClassLoader outer = thread.getContextClassLoader();

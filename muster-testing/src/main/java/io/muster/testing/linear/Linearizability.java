@@ -97,7 +97,11 @@ public final class Linearizability {
         };
     }
 
-    /** Returns the operations reported as failed whose taking effect would explain the history. */
+    /**
+     * Returns the operations that were reported as failed but appear to have taken effect. The search is repeated with
+     * failed operations allowed to take effect. If it then finds a valid order, the result lists the failed operations
+     * in that order; otherwise the result is empty.
+     */
     private static <S> List<Operation> culprits(Model<S> model, List<Operation> operations, long stepsMax) {
         List<Operation> relaxed = new ArrayList<>();
         IdentityHashMap<Operation, Operation> failed = new IdentityHashMap<>();

@@ -74,8 +74,8 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
     private final @Nullable Map<String, Integer> positions;
 
     /**
-     * The length of the longest list that any read returned. No read can distinguish longer lists, so they are merged
-     * into one state.
+     * The length of the longest list that any read in the history returned. No read has seen the elements beyond this
+     * length, so the model treats all longer lists as the same state.
      */
     private final int shown;
 

@@ -82,13 +82,16 @@ final class Search<S> {
     private long lowSum;
 
     /**
-     * A copy of the stack at the furthest point of the search. Its first {@code common} frames are still on the stack.
+     * A copy of the search stack from when the search had progressed furthest, kept to explain a failure. Its first
+     * {@code common} frames equal those of the current stack and need not be copied again.
      */
     private final List<Node<S>> furthest = new ArrayList<>();
 
     private int common;
     /**
-     * The latest return event at which the search had to backtrack. {@code frontStates} holds the model states there.
+     * The furthest position in the history that the search has reached, as the number of the return event of an
+     * operation that could not be ordered. The field {@code frontStates} holds the model states that were possible at
+     * that position.
      */
     private int front = -1;
 
@@ -182,8 +185,9 @@ final class Search<S> {
     }
 
     /**
-     * Moves to the next branch when no completed operation fits the current one, and returns whether there is one.
-     * First adds a branch for each further operation of unknown outcome that could take effect here.
+     * Advances a stack frame to its next alternative, and returns false if none is left. Called when no completed
+     * operation can come next in the order. Before advancing, adds one alternative for each operation of unknown
+     * outcome that may have taken effect at this point.
      *
      * @param barrier the earliest pending return event; operations called after it cannot be linearized yet
      */

@@ -28,11 +28,11 @@ public final class Caller {
     private long lastSerial;
 
     /**
-     * Creates a caller.
+     * Creates a simulated client.
      *
      * @param oracle checks its results
      * @param recorder records its history
-     * @param number a caller number that is unique in the simulation
+     * @param number a client number that is unique in the simulation
      */
     public Caller(ClientOracle oracle, Recorder recorder, int number) {
         this.oracle = oracle;
@@ -92,7 +92,7 @@ public final class Caller {
         /**
          * Returns whether the write was acknowledged.
          *
-         * @return true once the caller has received a successful reply
+         * @return true once the client has received a successful reply
          */
         public boolean acknowledged() {
             return acknowledged;
@@ -180,7 +180,10 @@ public final class Caller {
         return begun(key, timeout, true).send(node);
     }
 
-    /** Starts a write whose command id the node assigns. A retry uses the id reported by the failure. */
+    /**
+     * Starts a write without a command id, so that the node assigns one. The id lets the cluster detect duplicates. If
+     * the write fails, a retry takes the assigned id from the exception.
+     */
     public Write writeUnnamed(SimNode node, int key, Duration timeout) {
         return begun(key, timeout, false).send(node);
     }

@@ -12,7 +12,10 @@ import java.util.SplittableRandom;
  * @param maxMicros bound of a bounded read, else 0
  */
 record ReadLevel(Consistency consistency, long maxMicros) {
-    /** The default level, which is linearizable. Writes use it as a placeholder. */
+    /**
+     * The default read level, which is linearizable. Also used as a placeholder when the request is a write and has no
+     * read level.
+     */
     static final ReadLevel NONE = new ReadLevel(Consistency.LINEARIZABLE, 0);
 
     /** The factor, in percent, by which a staleness bound is widened because a node's clock may run 10% slow. */

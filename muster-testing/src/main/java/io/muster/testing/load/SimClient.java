@@ -209,7 +209,10 @@ final class SimClient {
         });
     }
 
-    /** Returns a new command id, or null if the node awaits admission and would refuse the command anyway. */
+    /**
+     * Returns a new id for a write, or null if the node has not yet been admitted to the cluster. Such a node rejects
+     * all writes, so no id is needed.
+     */
     private static @Nullable CommandId newCommandId(Group at) {
         try {
             return at.newCommand();

@@ -21,7 +21,10 @@ public final class Workload {
     private final List<ClientOracle> oracles;
     private final Recorder recorder;
     private final List<SimClient> clients = new ArrayList<>();
-    /** For each group, the highest acknowledged index by time, kept for as long as a bounded read can be stale. */
+    /**
+     * For each Raft group, a map from simulated time to the highest log index acknowledged to a client by then. Used to
+     * check that bounded-staleness reads are fresh enough. Times older than any staleness bound are removed.
+     */
     private final List<TreeMap<Long, Long>> levels = new ArrayList<>();
 
     private final Mix mix;
@@ -33,11 +36,11 @@ public final class Workload {
     /**
      * The parameters of a workload.
      *
-     * @param clients the number of callers
+     * @param clients the number of simulated clients
      * @param keys the number of distinct keys
      * @param readPercent the percentage of calls that are reads
      * @param padding the maximum number of padding bytes in a command
-     * @param pauseMicros mean pause between two calls of one caller
+     * @param pauseMicros mean pause between two requests of one client
      * @param allLevels whether reads use all consistency levels; otherwise they are all LINEARIZABLE, and no lease is
      *     used
      * @param idleMicros length of the periodic idle phases that let groups quiesce, or 0 for none
@@ -66,8 +69,9 @@ public final class Workload {
     }
 
     /**
-     * Starts at most {@code most} clients with random parameters. A lower limit does not change what the remaining
-     * clients do. {@code oracles} has one checker of client results per Raft group.
+     * Starts a random number of simulated clients, but at most {@code most}. The limit does not affect the random
+     * parameters of the clients that do start, so a failure can be rerun with fewer clients. {@code oracles} has one
+     * checker of client results per Raft group.
      */
     public Workload(SimWorld world, List<ClientOracle> oracles, int most) {
         this(world, oracles, Mix.draw(world.random()).atMost(most));
@@ -116,7 +120,8 @@ public final class Workload {
     }
 
     /**
-     * Adds a caller to each group that makes one write and then one linearizable read.
+     * Starts one more simulated client per Raft group, to test that the group is available. Each client makes one write
+     * and then one linearizable read.
      *
      * @return a condition for each group, which holds once both calls have succeeded
      */
@@ -135,7 +140,7 @@ public final class Workload {
         return recorder.history();
     }
 
-    /** Returns the number of callers. */
+    /** Returns the number of simulated clients. */
     public int clients() {
         return mix.clients;
     }

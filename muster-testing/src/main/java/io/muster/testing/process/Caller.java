@@ -49,8 +49,8 @@ public final class Caller {
     }
 
     /**
-     * Returns the number of calls that got a 2xx response. A 4xx response does not count, because a workload with a
-     * mistyped path would then appear to work.
+     * Returns the number of this client's requests that got a 2xx response. A test fails if a workload has no such
+     * request. If 4xx responses were counted, a workload with a mistyped URL would pass.
      */
     long served() {
         return served;

@@ -10,12 +10,15 @@ import java.util.Map;
  * idle at the end. A leak per connection or per peer restart is detected once it exceeds {@link #MORE}.
  */
 final class Leaks {
-    /** The default timeout of the leak check, which exceeds the minute for which most servers keep idle threads. */
+    /**
+     * How long the leak check waits by default for a node to release its threads and file descriptors. Most servers
+     * keep idle threads for a minute, so the wait must be longer than that.
+     */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /**
-     * The number of additional threads or file descriptors that does not count as a leak. A runtime creates some
-     * lazily, and some of those per processor.
+     * How many threads or file descriptors a node may gain during a test without being reported as leaking. The JVM
+     * creates some threads and descriptors on first use, and their number depends on the number of processors.
      */
     static final int MORE = 16 + 2 * Runtime.getRuntime().availableProcessors();
 

@@ -35,7 +35,10 @@ public final class NodeProcess {
     private static final Duration SYSTEM_PATIENCE = Duration.ofSeconds(20);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
-    /** Strong references to the watchdog processes, which keep their pipes open for the lifetime of this JVM. */
+    /**
+     * The watchdog processes of the running nodes. A watchdog kills its node when its pipe to this JVM closes. This set
+     * keeps the {@code Process} objects from being garbage collected, so that the pipes stay open.
+     */
     private static final Set<Process> WATCHES = ConcurrentHashMap.newKeySet();
 
     private final String id;

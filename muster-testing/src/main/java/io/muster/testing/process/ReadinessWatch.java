@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
  * ignored because the machine may be slow.
  */
 final class ReadinessWatch {
-    /** Minimum interval between probes: the usual election timeout, in case a service's reads time out sooner. */
+    /**
+     * The minimum time between two readiness checks of a node, equal to the usual election timeout. If a service's
+     * reads time out sooner, this interval keeps several checks from falling within one election.
+     */
     static final Duration PACE = Duration.ofSeconds(3);
 
     private static final int REFUSALS = 3;

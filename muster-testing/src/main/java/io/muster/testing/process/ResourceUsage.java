@@ -49,8 +49,8 @@ record ResourceUsage(int threads, int descriptors) {
     }
 
     /**
-     * Returns the sockets of established connections to the HTTP port. A socket that only the client has closed is left
-     * out, so that it counts as a leak.
+     * Returns the sockets of established connections to the HTTP port, which the leak check ignores. A socket that the
+     * client has closed but the server has not is no longer established. The leak check therefore counts such a socket.
      */
     private static Set<String> calls(Path process, int port) throws IOException {
         String end = String.format(Locale.ROOT, ":%04X", port);

@@ -128,7 +128,11 @@ public final class Run implements AutoCloseable {
         return run;
     }
 
-    /** Spreads each workload's callers over the nodes, even if there are as many workloads as nodes. */
+    /**
+     * Returns the index of the node to which the client number {@code caller} sends its requests. Clients are assigned
+     * to workloads round-robin. If nodes were assigned in the same way, all clients of a workload could end up on one
+     * node.
+     */
     static int homeOf(int caller, int workloads, int nodes) {
         return (caller / workloads + caller % workloads) % nodes;
     }

@@ -16,8 +16,9 @@ import java.nio.file.Path;
  */
 public record FlippedBit(double part) implements Nemesis {
     /**
-     * The fraction of the log, from its start, in which the node must report a flipped bit. Later writes show that this
-     * part was durable, so the damage cannot be mistaken for a torn write.
+     * The fraction of the log, measured from its start, in which a node must report a flipped bit as corruption. Near
+     * the end of the log, a node may instead treat damage as a write torn by a crash. In this earlier part, the writes
+     * that follow rule that out.
      */
     private static final double PROVEN = 0.5;
 
