@@ -19,7 +19,7 @@ final class Configurations {
     }
 
     private final Deque<Configuration> history = new ArrayDeque<>();
-    // The newest configuration, which is also the last element of {@code history}. It has its own field because the
+    // The newest configuration, which is also the last element of history. It has its own field because the
     // replica reads it several times for every input.
     private Configuration latest;
 

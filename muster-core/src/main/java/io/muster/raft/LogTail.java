@@ -9,7 +9,7 @@ import java.util.List;
 final class LogTail {
     private final TermRuns terms;
     private final long bytesMax;
-    // A ring buffer of the newest {@code size} entries.
+    // A ring buffer of the newest size entries.
     private Entry[] ring = new Entry[64];
     private int head;
     private int size;

@@ -14,7 +14,7 @@ final class Reconfiguration {
     private final ReplicaState state;
     private final Replication replication;
     // The commit index as it was at least one election timeout ago. A learner must have caught up to this index to
-    // become a voter. The field {@code recentCommit} holds the sample that will replace this one.
+    // become a voter. The field recentCommit holds the sample that will replace this one.
     private long olderCommit;
     private long recentCommit;
     private long sampleAt;

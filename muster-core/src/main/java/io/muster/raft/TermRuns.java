@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 public final class TermRuns {
     // The first log index of each run, where a run is a sequence of entries with the same term. The parallel array
-    // {@code terms} holds the term of each run. Both arrays increase strictly. The first run always exists: it starts
+    // terms holds the term of each run. Both arrays increase strictly. The first run always exists: it starts
     // at the last compacted entry, or at index 0 with term 0 if nothing was compacted.
     private long[] starts = new long[8];
     private long[] terms = new long[8];

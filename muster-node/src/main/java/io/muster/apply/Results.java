@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Results<T> {
     private static final int CAPACITY_MIN = 8;
 
-    // The keys in ascending order. They occupy {@code size} slots from index {@code first}, wrapping around.
+    // The keys in ascending order. They occupy size slots from index first, wrapping around.
     private long[] numbers = new long[CAPACITY_MIN];
     private @Nullable T[] results = newArray(CAPACITY_MIN);
     private int first;

@@ -22,7 +22,7 @@ public final class TypeCodec<T> {
     private final boolean immutable;
     // The initial size of a buffer. It is only a hint, so races are harmless.
     private int capacity;
-    // The cached result of {@link #sensitiveFields()}, or null. Racing threads may compute it twice.
+    // The cached result of sensitiveFields(), or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
 
     TypeCodec(Type type, String where, Shape<T> shape) {

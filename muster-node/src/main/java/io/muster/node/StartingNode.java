@@ -272,7 +272,7 @@ final class StartingNode implements RunningNode {
         }
     }
 
-    /** Runs the startup phase until the event loop exists. */
+    /** The task that repeatedly polls the startup phase, such as cluster formation, before the event loop starts. */
     private final class StartupDuty implements Duty {
         private boolean listens = true;
 

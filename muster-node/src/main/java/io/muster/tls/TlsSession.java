@@ -38,7 +38,7 @@ public final class TlsSession {
     private final Runnable whenComputed;
     private final int recordBytes;
     private final ByteBuffer nothing = ByteBuffer.allocate(0);
-    // The encrypted bytes read from the socket. As in {@code decrypted}, unread bytes lie between position and limit.
+    // The encrypted bytes read from the socket. As in decrypted, unread bytes lie between position and limit.
     private ByteBuffer received;
     private final ByteBuffer decrypted;
     // The encrypted bytes not yet written to the socket, from index 0 to the position.
@@ -46,7 +46,7 @@ public final class TlsSession {
     private int handshakeBytes;
     private X509Certificate @Nullable [] peer;
     // Whether the TLS engine has been handed to the handshake thread for a delegated task. The flag is cleared by
-    // {@link #advance} rather than by that thread, so that the engine's pending output is produced before any more
+    // advance rather than by that thread, so that the engine's pending output is produced before any more
     // input is decrypted.
     private boolean computing;
     private volatile boolean computed;

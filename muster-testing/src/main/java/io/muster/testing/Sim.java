@@ -56,7 +56,7 @@ public final class Sim implements AutoCloseable {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
-    // Whether {@link #close} must let replication finish and then compare the replicas. The JUnit extension does that
+    // Whether close must let replication finish and then compare the replicas. The JUnit extension does that
     // itself, so this flag is set only for a cluster that was opened without JUnit. It is cleared when an invariant is
     // violated.
     private boolean finishesAtClose;

@@ -55,8 +55,8 @@ public final class ClockGuard implements InstantSource {
     private final Map<Long, Long> offsets = new TreeMap<>();
     private Supplier<? extends Collection<Long>> voters = List::of;
     private BiPredicate<Long, Call> sender = (peer, call) -> false;
-    // This node's wall-clock time minus its monotonic time, in milliseconds, or {@link #NONE} if the difference must be
-    // measured again. {@link #reference} and {@link #agreed} are also offsets from the monotonic time.
+    // This node's wall-clock time minus its monotonic time, in milliseconds, or NONE if the difference must be
+    // measured again. reference and agreed are also offsets from the monotonic time.
     private long own = NONE;
     private long reference = NONE;
     private long agreed = NONE;

@@ -35,8 +35,8 @@ final class LeaseKept extends Checker {
         private long boundUntil = Long.MIN_VALUE;
         private long term;
         private long vote;
-        // The last term in which this node, as leader, sent heartbeats that renew its lease. The fields {@code rounds}
-        // and {@code heard} describe that term: when the heartbeat rounds were sent, and the newest round that each
+        // The last term in which this node, as leader, sent heartbeats that renew its lease. The fields rounds
+        // and heard describe that term: when the heartbeat rounds were sent, and the newest round that each
         // voter received.
         private long ledTerm;
         private final Deque<Round> rounds = new ArrayDeque<>();

@@ -23,7 +23,7 @@ final class ReadIndexFresh extends Checker {
     private static final class ReadRequest {
         private final long committed;
         private final boolean byLease;
-        // The leader's term when the read reached the leader. The field {@code begun} holds the last heartbeat round
+        // The leader's term when the read reached the leader. The field begun holds the last heartbeat round
         // sent by then. Only a later round can confirm the read.
         private long term;
         private long begun;
@@ -49,7 +49,7 @@ final class ReadIndexFresh extends Checker {
     private static final class Rounds {
         private long term;
         private long left;
-        // The keys of the peers that have received a heartbeat. The parallel array {@code heard} holds the newest round
+        // The keys of the peers that have received a heartbeat. The parallel array heard holds the newest round
         // that each peer received. Arrays are used because a map would box the values.
         private long[] listeners = new long[4];
         private long[] heard = new long[4];

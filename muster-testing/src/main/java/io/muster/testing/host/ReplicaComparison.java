@@ -34,10 +34,10 @@ final class ReplicaComparison {
     private final String name;
     private final TreeMap<Long, Step> steps = new TreeMap<>();
     // The expected outcomes for log entries that hold several commands, by log index. Each list starts with the entry's
-    // second command. The outcome of the first command is in {@code steps}.
+    // second command. The outcome of the first command is in steps.
     private final Map<Long, List<Step>> laterParts = new HashMap<>();
     private final Map<CommandId, Long> executed = new HashMap<>();
-    // The wall-clock time at which each entry was first applied, for the first {@link #TIMED_MAX} entries.
+    // The wall-clock time at which each entry was first applied, for the first TIMED_MAX entries.
     private final Map<Long, Long> timed = new HashMap<>();
     private @Nullable InvariantViolation found;
 

@@ -21,7 +21,7 @@ final class SimLog implements LogStore {
     private final LogStore log;
     private final TreeMap<Integer, Long> written = new TreeMap<>();
     private final List<Integer> seen = new ArrayList<>();
-    // The batch most recently passed to {@link #write}. A node retries a batch if the disk was full. This field
+    // The batch most recently passed to write. A node retries a batch if the disk was full. This field
     // identifies such a retry, so that the writes are not recorded twice.
     private List<Write> given = List.of();
 

@@ -42,7 +42,7 @@ final class SimTransport implements Transport {
     private final TransportConfig config;
     private Set<Long> known = Set.of();
     // The peer addresses that were configured without a node id. The transport contacts each of them to learn which
-    // node listens there. The field {@code asked} holds the addresses that have not answered yet.
+    // node listens there. The field asked holds the addresses that have not answered yet.
     private Set<PeerAddress> unnamed = Set.of();
     private final Set<PeerAddress> asked = new HashSet<>();
     private final SimNode node;

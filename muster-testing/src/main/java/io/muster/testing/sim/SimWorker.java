@@ -27,8 +27,8 @@ final class SimWorker implements Worker {
     private boolean stopping;
     private boolean ended;
     private boolean inTurn;
-    // The simulated time at which this worker will run because another thread woke it, or {@code NEVER}. A wake-up does
-    // not cancel the worker's sleep timer, so the timer has its own field, {@code timerAt}.
+    // The simulated time at which this worker will run because another thread woke it, or NEVER. A wake-up does
+    // not cancel the worker's sleep timer, so the timer has its own field, timerAt.
     private long wokenAt = NEVER;
     private long timerAt = NEVER;
     private int wakes;
