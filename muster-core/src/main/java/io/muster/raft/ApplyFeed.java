@@ -19,7 +19,10 @@ final class ApplyFeed {
     private long applied;
     private boolean fetching;
 
-    /** Creates a feed that resumes after {@code from}, the last index restored from a snapshot. */
+    /**
+     * Prepares to pass committed entries to the state machine, starting after the index {@code from} that was restored
+     * from a snapshot. {@code bytesMax} limits the bytes that have been passed on but not yet applied.
+     */
     ApplyFeed(LogTail log, long bytesMax, long from) {
         this.log = log;
         this.bytesMax = bytesMax;

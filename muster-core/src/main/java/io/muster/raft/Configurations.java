@@ -99,7 +99,10 @@ final class Configurations {
         return oldest.next();
     }
 
-    /** Replaces all configurations with that of a snapshot that has replaced the log. */
+    /**
+     * Discards all known configurations and adopts the membership of a snapshot. Called when the snapshot, which ends
+     * at the entry {@code last}, has replaced the whole log.
+     */
     void replaced(Membership membership, EntryId last) {
         history.clear();
         latest = new Configuration(last, membership);

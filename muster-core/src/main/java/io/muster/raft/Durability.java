@@ -8,7 +8,10 @@ import java.util.Deque;
  * have since been overwritten.
  */
 final class Durability {
-    /** A write that is not yet reported durable. {@code lastIndex} decreases when the log is truncated. */
+    /**
+     * A storage write that has not been reported durable yet. {@code lastIndex} is the last log index that will be
+     * durable with this write; a later truncation of the log lowers it.
+     */
     private static final class Pending {
         private final long sequence;
         private final long since;

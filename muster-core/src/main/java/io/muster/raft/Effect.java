@@ -43,8 +43,8 @@ public sealed interface Effect
     }
 
     /**
-     * Reads old entries from the log, because the core keeps only the newest in memory. The driver replies with
-     * {@link Input.Fetched}.
+     * Asks the code that runs the replica to read old log entries from storage and deliver them as {@link
+     * Input.Fetched}. The replica itself keeps only the newest entries in memory.
      *
      * @param reader the node key of the follower that needs the entries, or 0 for the local state machine
      * @param from first index
@@ -54,8 +54,9 @@ public sealed interface Effect
     record Fetch(long reader, long from, long to, long maxBytes) implements Effect {}
 
     /**
-     * Fetches a snapshot from another node. The driver verifies it, makes it durable and reports
-     * {@link Input.SnapshotFetched}. The effect is repeated until then; a fetch in progress continues.
+     * Asks the code that runs the replica to download a snapshot from another node. That code verifies the snapshot,
+     * makes it durable and then reports {@link Input.SnapshotFetched}. The replica repeats the request until then, and
+     * a repeat does not restart a download in progress.
      *
      * @param from the key of the node that offered the snapshot
      * @param mark last entry and membership of the snapshot
@@ -63,17 +64,18 @@ public sealed interface Effect
     record FetchSnapshot(long from, SnapshotMark mark) implements Effect {}
 
     /**
-     * Restores the state machine from a fetched snapshot, after all earlier entries have been applied. The driver then
-     * reports {@link Input.Applied} with the last entry of the snapshot.
+     * Asks the code that runs the replica to load a downloaded snapshot into the state machine, once all earlier
+     * entries have been applied. That code then reports {@link Input.Applied} with the last entry of the snapshot.
      *
      * @param mark last entry and membership of the snapshot
      */
     record Restore(SnapshotMark mark) implements Effect {}
 
     /**
-     * Reports that a proposal was appended. Its outcome is UNKNOWN until an entry with this index and term is applied.
+     * Reports that the leader has appended a proposal to its log. The entry may still be lost, so the outcome is
+     * unknown until an entry with this index and term is applied.
      *
-     * @param token token of the proposal
+     * @param token the number that identifies the proposal
      * @param id position and term of the entry
      */
     record Accepted(long token, EntryId id) implements Effect {}

@@ -45,10 +45,12 @@ public final class Effects {
     }
 
     /**
-     * Returns recent effects without removing them, for invariant checkers.
+     * Returns the effects that the replica has added after a given point, without removing them. Invariant checkers use
+     * this to inspect the output of one step.
      *
      * @param before an earlier result of {@link #waiting}
-     * @return a view of the effects added since then, valid until the next step; only the halt if the replica halted
+     * @return a view that is valid until the next step; if the replica has halted, it holds only the {@code Halt}
+     *     effect
      */
     public List<Effect> since(int before) {
         boolean halted = !out.isEmpty() && out.get(0) instanceof Effect.Halt;
@@ -60,7 +62,7 @@ public final class Effects {
         return held.size();
     }
 
-    /** Returns the sequence number of the last write issued. */
+    /** Returns the sequence number of the last storage write that the replica has requested, durable or not. */
     long issued() {
         return issued;
     }
@@ -70,7 +72,7 @@ public final class Effects {
         return persisted;
     }
 
-    /** Returns the sequence number for the next write. */
+    /** Returns the sequence number that the replica's next storage write will have. */
     long nextSequence() {
         return issued + 1;
     }

@@ -55,17 +55,23 @@ public record ElectionTiming(
         return QUIESCENT_HEARTBEATS * heartbeatTicks;
     }
 
-    /** Creates a timing without leases and with normal election priority. */
+    /**
+     * Creates heartbeat and election settings with leader leases disabled, for a node that starts elections as readily
+     * as any other ({@code patience} is 1).
+     */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
     }
 
-    /** Creates a timing without leases. */
+    /** Creates heartbeat and election settings with leader leases disabled. */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int patience) {
         this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0);
     }
 
-    /** Creates a timing with normal election priority. */
+    /**
+     * Creates heartbeat, election and lease settings for a node that starts elections as readily as any other ({@code
+     * patience} is 1).
+     */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);
     }

@@ -20,7 +20,10 @@ final class Follower implements RoleState {
         state.quiescentUntil = ReplicaState.NEVER;
     }
 
-    /** Returns the initial role. Its timeout is short, so that a restarted cluster elects a leader quickly. */
+    /**
+     * Creates the follower role in which a replica starts. Its first election timeout is short, so that a restarted
+     * cluster elects a leader quickly.
+     */
     static Follower afterStart(ReplicaState state) {
         state.eagerRounds = 3;
         int wait = state.config.timing().heartbeatTicks() / 2 + state.campaignDelayTicks();

@@ -4,7 +4,7 @@ package io.muster.raft;
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Id of the invariant. */
+    /** The id of the violated invariant, such as {@code S8}. */
     private final String name;
 
     /**

@@ -85,7 +85,10 @@ final class Leader implements RoleState {
         return reads.size();
     }
 
-    /** Returns the current lease, or null if reads need a confirmation round. */
+    /**
+     * Returns the lease during which this leader may serve reads without contacting other nodes. Returns null if it has
+     * none, so that a read must first confirm the leadership with a round of heartbeats.
+     */
     @Nullable
     Lease lease() {
         // A sole voter always has a lease, because no other node can be elected.

@@ -13,7 +13,10 @@ import java.util.Deque;
  * bound permanently because that would delay the election of a successor.
  */
 final class LeaderLease {
-    /** The first heartbeat round sent in a tick. */
+    /**
+     * The number of a heartbeat round and the tick at which the leader sent it. Only the first round of each tick is
+     * recorded.
+     */
     private record Round(long number, long tick) {}
 
     private final int leaseTicks;

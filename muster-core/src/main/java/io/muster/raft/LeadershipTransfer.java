@@ -31,7 +31,10 @@ final class LeadershipTransfer {
         return target;
     }
 
-    /** Starts a transfer. Returns null on success, or the reason for the refusal. */
+    /**
+     * Starts transferring the leadership to the voter with the node key {@code wanted}, or to the most suitable voter
+     * if the key is 0. Returns null if the transfer has started, and otherwise the reason why it cannot.
+     */
     @Nullable
     Refusal begin(long wanted) {
         if (underway()) {
@@ -64,7 +67,10 @@ final class LeadershipTransfer {
         return best;
     }
 
-    /** Tells the target to campaign once it has stored the whole log (E4). */
+    /**
+     * Sends TimeoutNow to the intended new leader if it has stored the whole log (invariant E4), so that it starts an
+     * election. Does nothing if no transfer is in progress or the message was already sent.
+     */
     void advance() {
         Progress to = underway() && !told ? replication.peer(target) : null;
         if (to != null && to.match() == state.log.lastIndex()) {

@@ -81,7 +81,7 @@ public final class Membership {
     public record Change(
             long key, Standing standing, @Nullable Payload about) {}
 
-    /** The empty membership of a node that has not been admitted yet. */
+    /** The empty membership, used by a node that has not joined the cluster yet. */
     public static final Membership NONE = new Membership(List.of());
 
     private final List<Member> members;

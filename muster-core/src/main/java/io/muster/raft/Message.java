@@ -56,11 +56,11 @@ public sealed interface Message {
      * Reply to {@link Append}: the entries are durable on the follower, or do not match its log.
      *
      * @param request id of the answered request
-     * @param accepted whether the entry before the first one matched
+     * @param accepted whether the follower's log contains the request's {@code prev} entry
      * @param match if accepted, the highest index that is durable and equal to the leader's log; otherwise the rejected
      *     {@code prev} index, or 0 if the reply only reports a newer term
-     * @param hint if rejected, the last entry of this log at or below {@code prev} whose term is not above
-     *     {@code prev.term()}: everything after it differs
+     * @param hint if rejected, the follower's last entry that can still match the leader's log, which is the last one
+     *     whose index and term do not exceed those of {@code prev}
      */
     record AppendReply(
             int group, long from, long to, long term, long request, boolean accepted, long match, EntryId hint)
@@ -77,7 +77,7 @@ public sealed interface Message {
      */
     record Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last, boolean asked)
             implements Message {
-        /** Creates a request for an election that the leader did not ask for. */
+        /** Creates an ordinary vote or pre-vote request, which is not part of a leadership transfer. */
         public Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last) {
             this(group, from, to, term, pre, round, last, false);
         }

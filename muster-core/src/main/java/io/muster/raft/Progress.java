@@ -135,7 +135,11 @@ final class Progress {
         smallestLag = Long.MAX_VALUE;
     }
 
-    /** Records an acknowledgement up to an index. {@code requests} is the id of the newest request sent. */
+    /**
+     * Records that the follower has acknowledged the leader's log up to {@code index}. {@code requests} is the id of
+     * the newest append request sent so far; only the rejection of a later request can prove that the follower lost
+     * these entries.
+     */
     void matched(long index, long requests) {
         if (match < offered && index >= offered) {
             // The snapshot is installed. Ignore the lag that built up during the transfer.
@@ -165,7 +169,10 @@ final class Progress {
         return prevIndex > match && (!probing || prevIndex == next - 1);
     }
 
-    /** Returns whether the rejection of a request shows that entries are gone which this follower had acknowledged. */
+    /**
+     * Returns whether a rejected append proves that the follower has lost entries that it had acknowledged. {@code
+     * request} is the id of that append, and {@code prevIndex} is its previous log index.
+     */
     boolean hasLost(long request, long prevIndex) {
         return prevIndex > 0 && prevIndex <= match && request > confirmedAt;
     }
@@ -190,7 +197,10 @@ final class Progress {
         matchAtBeat = -1;
     }
 
-    /** Starts probing at the given index for the last entry on which the two logs agree. */
+    /**
+     * Starts searching for the last entry on which the leader's and the follower's logs agree, beginning at index
+     * {@code from}. The leader sends only one append at a time until that entry is found.
+     */
     void probe(long from) {
         probing = true;
         probeSent = false;

@@ -52,8 +52,8 @@ final class Quiescence {
     }
 
     /**
-     * Resumes heartbeats if they were suspended because the group was idle. Advances the last contact time of each
-     * follower that agreed to the suspension to the tick {@code heard}.
+     * Resumes heartbeats if they were suspended because the group was idle. Followers that agreed to the suspension
+     * count as having been in contact until at least the tick {@code heard}.
      */
     void end(long heard) {
         if (quiescent) {
@@ -68,7 +68,10 @@ final class Quiescence {
         }
     }
 
-    /** Ends quiescence and restarts the idle timer. */
+    /**
+     * Resumes heartbeats if they were suspended, and restarts the idle time that must pass before they can be suspended
+     * again.
+     */
     void wake() {
         end();
         firstProposalRound = 0;
@@ -91,7 +94,10 @@ final class Quiescence {
         }
     }
 
-    /** Records whether a follower's heartbeat reply agrees to quiesce. */
+    /**
+     * Records whether a follower's heartbeat reply agrees to suspend heartbeats while the group is idle. Suspends them
+     * once all connected followers have agreed.
+     */
     void answered(Progress from, Message.HeartbeatReply reply) {
         from.quiescedRound = reply.resting() ? reply.round() : 0;
         quiesceIfAgreed();
@@ -107,7 +113,10 @@ final class Quiescence {
         check();
     }
 
-    /** Wakes the group if the conditions for quiescence no longer hold. */
+    /**
+     * Resumes the suspended heartbeats of an idle group, unless all connected followers are still caught up, agree to
+     * the suspension and form a majority with the leader.
+     */
     void check() {
         if (quiescent && !agreed()) {
             wake();

@@ -13,12 +13,13 @@ import java.util.function.LongSupplier;
  */
 final class ReadRounds {
     /**
-     * A read that waits for confirmation of the leadership.
+     * A linearizable read that waits for a majority to confirm that this node is still the leader.
      *
-     * @param reader node key of the asking follower, 0 for a local caller
-     * @param read the id chosen by the requesting node
-     * @param index commit index at arrival, meaningless while it waits for the first commit
-     * @param round the round that confirms it
+     * @param reader the node key of the follower that asked, or 0 for a local caller
+     * @param read the id of the read, chosen by the requesting node
+     * @param index the commit index when the read arrived; not valid until this leader has committed an entry of its
+     *     term
+     * @param round the heartbeat round that a majority must answer
      */
     private record Waiting(long reader, long read, long index, long round) {}
 
@@ -40,7 +41,14 @@ final class ReadRounds {
         return unconfirmed.size() + early.size();
     }
 
-    /** Answers, refuses or queues a read. {@code newRound} starts a heartbeat round and returns its number. */
+    /**
+     * Handles a request for a read index. The read is refused if too many are pending. A follower's read is answered at
+     * once if {@code byLease} is set and the leader lease is valid. Any other read waits until a heartbeat round has
+     * confirmed the leadership.
+     *
+     * <p>{@code reader} is the follower's node key, or 0 for a local read. {@code newRound} starts a heartbeat round
+     * and returns its number.
+     */
     void request(long reader, long read, boolean byLease, LongSupplier newRound) {
         Waiting request = new Waiting(reader, read, state.commit(), 0);
         if (byLease) {

@@ -40,7 +40,8 @@ public sealed interface Refusal {
     record HandingOver(long target) implements Refusal {}
 
     /**
-     * A membership change is in progress, or the leader cannot yet rule one out. Only one change may run at a time.
+     * Refuses a membership change because an earlier one is, or may still be, in progress. Only one change may run at a
+     * time.
      *
      * @param index index of the pending configuration entry
      */

@@ -20,10 +20,11 @@ public final class Replica {
     }
 
     /**
-     * Creates a replica whose elections are staggered with those of the other groups on its node.
+     * Creates a replica for a node that hosts many Raft groups. Their elections are staggered, so that groups that lose
+     * their leaders together do not all hold elections at once.
      *
-     * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at
-     *     once; it also lengthens the election timeout, because such a node answers late
+     * @param spreadTicks the number of ticks over which the elections are spread; it also lengthens the election
+     *     timeout, because a node busy with many elections answers late
      */
     public Replica(ReplicaConfig config, Restored restored, int spreadTicks) {
         this.state = new ReplicaState(config, restored, spreadTicks);

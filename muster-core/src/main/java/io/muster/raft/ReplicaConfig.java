@@ -22,14 +22,14 @@ public record ReplicaConfig(
         ReplicationLimits limits,
         long seed,
         boolean witness) {
-    /** Checks that the node has a key. */
+    /** Checks that the node key {@code self} is not 0, which is reserved to mean no node. */
     public ReplicaConfig {
         if (self == 0) {
             throw new IllegalArgumentException("node key must not be 0, which means no node");
         }
     }
 
-    /** Creates the settings of a replica that is not a witness. */
+    /** Creates the settings of an ordinary replica, as opposed to a witness, which votes but has no state machine. */
     public ReplicaConfig(
             long self, int group, Membership members, ElectionTiming timing, ReplicationLimits limits, long seed) {
         this(self, group, members, timing, limits, seed, false);

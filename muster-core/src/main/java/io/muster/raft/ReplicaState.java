@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
  * methods that check its invariants. The rules common to all roles are in {@link Replica}.
  */
 final class ReplicaState {
-    /** A tick long before any other. */
+    /** The tick value for an event that has never happened. It lies far before every real tick. */
     static final long NEVER = Long.MIN_VALUE / 4;
 
     final ReplicaConfig config;
-    /** The period over which the elections of all groups of this node are spread. */
+    /**
+     * The number of ticks over which this node's Raft groups stagger their elections, so that they do not all hold one
+     * at once.
+     */
     final int spreadTicks;
 
     final LogTail log;
@@ -58,8 +61,8 @@ final class ReplicaState {
     /** Highest commit index announced by any leader since this replica started. */
     long heardCommit;
     /**
-     * Whether the newest configuration records another data directory for this node's id, for example after a loss of
-     * data. Such a replica must not campaign; see {@link Input.Disowned}.
+     * Whether the newest membership lists this node with a data directory other than the one it has now, for example
+     * because it lost its data. Such a replica must not start an election; see {@link Input.Disowned}.
      */
     boolean disowned;
     /** Number of upcoming election rounds that use a short timeout because the leader appears to be down. */
@@ -252,7 +255,10 @@ final class ReplicaState {
         return snapshot;
     }
 
-    /** Compacts the log after a local snapshot. May be repeated for the same snapshot to retain fewer entries. */
+    /**
+     * Records a snapshot that this node has taken, and discards the log entries up to the index {@code from}, as far as
+     * they are durable. May be called again for the same snapshot with a higher index, to keep fewer entries.
+     */
     void compact(SnapshotMark taken, long from) {
         Invariant.check(
                 taken.last().index() <= feed.applied(),
@@ -385,7 +391,7 @@ final class ReplicaState {
         return now < quiescentUntil;
     }
 
-    /** Returns whether the node of a peer is out of contact, as far as is known. */
+    /** Returns whether a peer has been reported unreachable or has not been heard from recently. */
     boolean absent(long peer) {
         return unreachable.contains(peer) || !heardPeers.contains(peer);
     }

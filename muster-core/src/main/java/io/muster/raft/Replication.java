@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * quickly when logs diverge.
  */
 final class Replication {
-    /** The maximum size of a probing append, which is small because the follower may reject it. */
+    /**
+     * The maximum size of an append, in bytes, while the leader is still searching for the point where a follower's log
+     * matches its own. It is small because the follower may reject such an append.
+     */
     private static final int PROBE_BYTES = 16 << 10;
 
     private final ReplicaState state;
@@ -24,8 +27,8 @@ final class Replication {
     }
 
     /**
-     * Starts replicating to new members at the given index. Removed members keep receiving entries until {@link
-     * #forget}, so that they learn of their removal.
+     * Starts replicating to each newly added member, with {@code next} as the first log index to send. Removed members
+     * keep receiving entries until {@link #forget} is called, so that they learn of their removal.
      */
     void follow(long next) {
         for (Membership.Member member : state.members().members()) {
@@ -218,12 +221,19 @@ final class Replication {
         return reached(Long.MAX_VALUE, each -> each.ackedRound);
     }
 
-    /** Returns the latest tick since which a majority of the voters has been heard from. */
+    /**
+     * Returns when the leader last had contact with a quorum: the highest tick such that a majority of the voters has
+     * been heard from at or after it.
+     */
     long quorumContact() {
         return reached(state.now(), each -> each.contact);
     }
 
-    /** Returns the highest value that a majority of the voters has reached. The leader counts only if it is a voter. */
+    /**
+     * Returns the highest value of a counter, such as the match index, that a majority of the voters has reached.
+     * {@code valueOf} gives each follower's value. {@code own} is the leader's value, which counts only if the leader
+     * is a voter.
+     */
     private long reached(long own, ToLongFunction<Progress> valueOf) {
         return state.electorate()
                 .reached(voter ->

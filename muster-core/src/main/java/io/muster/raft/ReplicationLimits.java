@@ -21,7 +21,10 @@ public record ReplicationLimits(
         long tailBytes,
         int entryBytes,
         int pendingReads) {
-    /** The default limits. */
+    /**
+     * The default flow-control and size limits of a replica, such as 1 MiB per append message and 256 unacknowledged
+     * messages per follower.
+     */
     public static final ReplicationLimits DEFAULT =
             new ReplicationLimits(1 << 20, 256, 8L << 20, 64L << 20, 64L << 20, 64L << 20, 8 << 20, 10_000);
 

@@ -46,7 +46,10 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** Called when more writes have become durable. */
     RoleState onPersisted();
 
-    /** Handles old entries that were read from storage for a follower. */
+    /**
+     * Handles log entries that were read back from storage so that they can be sent to a lagging follower. {@code
+     * reader} is the node key of that follower.
+     */
     RoleState onFetched(long reader, List<Entry> entries);
 
     /** Called when the connection to a peer breaks. */

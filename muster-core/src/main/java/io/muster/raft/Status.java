@@ -67,7 +67,7 @@ public record Status(
      * @param applying bytes that the state machine was given and has not reported as applied
      */
     public record Backlog(long uncommitted, int reads, int held, int writes, long applying) {
-        /** The empty backlog. */
+        /** The backlog of a replica that has no pending work, with all counts zero. */
         public static final Backlog NONE = new Backlog(0, 0, 0, 0, 0);
     }
 }

@@ -149,23 +149,23 @@ public final class TermRuns {
     }
 
     /**
-     * Returns the term of an entry.
+     * Returns the term of the entry at an index, or -1 if it is unknown. Terms are known from the last compacted entry
+     * to the end of the log.
      *
      * @param index any index
-     * @return the term of the entry or the base; 0 for index 0 of a log that was never compacted; -1, which matches no
-     *     term, for an unknown index, including one below the base
+     * @return the term, or -1, which matches no term; 0 for index 0 of a log that was never compacted
      */
     public long termAt(long index) {
         return index < starts[0] || index > lastIndex ? -1 : terms[runOf(index)];
     }
 
     /**
-     * Finds the last entry at or below an index whose term does not exceed a given term. This is the last point at
-     * which two logs may agree.
+     * Returns the last entry whose index is at most {@code index} and whose term is at most {@code term}. Given an
+     * entry of another log, this is the last point up to that entry at which the two logs can agree.
      *
      * @param index upper bound of the index
      * @param term upper bound of the term
-     * @return the entry, perhaps the base; {@link EntryId#ZERO} if this log knows none
+     * @return the entry, which may be the last compacted one, or {@link EntryId#ZERO} if there is none
      */
     public EntryId lastAtOrBelow(long index, long term) {
         long at = Math.min(index, lastIndex);

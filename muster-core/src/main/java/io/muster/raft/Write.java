@@ -16,9 +16,9 @@ public sealed interface Write extends Effect {
     int group();
 
     /**
-     * Returns the sequence number of this write.
+     * Returns the position of this write among the storage writes of its replica.
      *
-     * @return a number that starts at 1 and increases by one
+     * @return 1 for the first write, 2 for the second, and so on
      */
     long sequence();
 

@@ -17,7 +17,7 @@ class FollowerTest {
     }
 
     @Test
-    void acknowledgesOnlyWhatIsDurable() {
+    void aFollowerAcknowledgesOnlyDurableEntries() {
         Probe follower = Probe.fresh(1);
         List<Effect> stored = follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1), entry(2, 1)));
         assertTrue(messages(stored, Message.AppendReply.class).isEmpty());
@@ -28,7 +28,7 @@ class FollowerTest {
     }
 
     @Test
-    void acknowledgesARepeatedRequestOnlyWhenTheFirstIsDurable() {
+    void aFollowerAcknowledgesADuplicateAppendOnlyOnceItsEntriesAreDurable() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         List<Effect> repeated = follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
@@ -37,7 +37,7 @@ class FollowerTest {
     }
 
     @Test
-    void rejectsEntriesFromAStaleLeader() {
+    void aFollowerRejectsEntriesFromAStaleLeader() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1), 1, 2, 3);
         List<Effect> effects = follower.receive(append(2, new EntryId(2, 1), 3, entry(3, 2)));
         assertTrue(only(effects, Write.Append.class).isEmpty(), "nothing is stored");
@@ -47,7 +47,7 @@ class FollowerTest {
     }
 
     @Test
-    void refusesAGapAndSaysWhereItsLogEnds() {
+    void aFollowerRejectsAnAppendThatWouldLeaveAGapAndReportsWhereItsLogEnds() {
         Probe follower = new Probe(1, Probe.log(1, 0, 1, 1), 1, 2, 3);
         Message.AppendReply reply = messages(
                         follower.receive(append(1, new EntryId(9, 1), 0, entry(10, 1))), Message.AppendReply.class)
@@ -56,7 +56,7 @@ class FollowerTest {
     }
 
     @Test
-    void rejectingAnAppendReportsTheLastEntryWhoseTermCouldMatchTheLeadersLog() {
+    void anAppendRejectionNamesTheLastEntryThatCouldMatchTheLeadersLog() {
         Probe follower = new Probe(1, Probe.log(4, 0, 1, 1, 2, 2, 2), 1, 2, 3);
         Message.AppendReply reply = messages(
                         follower.receive(append(4, new EntryId(5, 1), 0)), Message.AppendReply.class)
@@ -65,7 +65,7 @@ class FollowerTest {
     }
 
     @Test
-    void replacesADivergentSuffix() {
+    void aFollowerReplacesALogSuffixThatConflictsWithTheLeadersLog() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1, 2, 3);
         List<Effect> effects = follower.receive(append(3, new EntryId(1, 1), 0, entry(2, 3), entry(3, 3)));
         assertEquals(2, only(effects, Write.TruncateSuffix.class).getFirst().from());
@@ -114,7 +114,7 @@ class FollowerTest {
     }
 
     @Test
-    void matchingEntriesAreKeptAndNothingAfterThemIsCut() {
+    void anAppendOfEntriesThatAFollowerAlreadyHasDoesNotTruncateItsLog() {
         Probe follower = new Probe(1, Probe.log(1, 0, 1, 1, 1), 1, 2, 3);
         List<Effect> effects = follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1), entry(2, 1)));
         assertTrue(only(effects, Write.class).isEmpty());
@@ -123,7 +123,7 @@ class FollowerTest {
     }
 
     @Test
-    void commitsOnlyEntriesKnownToMatchTheCurrentLeader() {
+    void aFollowerCommitsOnlyEntriesKnownToMatchTheCurrentLeadersLog() {
         // MU14: min(leader commit, own last index) commits a divergent entry
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1, 2, 3);
         follower.receive(append(3, new EntryId(1, 1), 3));
@@ -133,7 +133,7 @@ class FollowerTest {
     }
 
     @Test
-    void appliesOnlyWhatIsCommittedAndDurableHere() {
+    void aFollowerAppliesOnlyEntriesThatAreCommittedAndOnItsOwnDisk() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1), entry(2, 1)));
         List<Effect> committed = follower.receive(append(1, new EntryId(2, 1), 2));
@@ -159,7 +159,7 @@ class FollowerTest {
     }
 
     @Test
-    void durabilityReportsMayArriveOutOfOrder() {
+    void aLateReportOfAnOlderDurableWriteDoesNotLowerTheDurableIndex() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         follower.receive(append(1, new EntryId(1, 1), 0, entry(2, 1)));
@@ -181,7 +181,7 @@ class FollowerTest {
     }
 
     @Test
-    void doesNotReplyToACommitAnnouncement() {
+    void aFollowerDoesNotReplyToAHeartbeatThatOnlyAnnouncesTheCommitIndex() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         follower.sync();
@@ -197,7 +197,7 @@ class FollowerTest {
     }
 
     @Test
-    void oldLeadersLearnThatTheirTermIsOver() {
+    void aFollowerAnswersALeaderOfAnEarlierTermWithTheCurrentTerm() {
         Probe follower = new Probe(1, Probe.log(7, 0), 1, 2, 3);
         Message.HeartbeatReply reply = messages(
                         follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 0, 0)), Message.HeartbeatReply.class)
@@ -213,7 +213,7 @@ class FollowerTest {
     }
 
     @Test
-    void readsItsOldEntriesBackToApplyThemAfterARestart() {
+    void aRestartedFollowerReadsOldEntriesFromStorageToApplyThem() {
         TermRuns runs = new TermRuns();
         runs.add(1, 1);
         runs.add(2, 1);
@@ -242,7 +242,7 @@ class FollowerTest {
     }
 
     @Test
-    void followersCampaignInAnOrderThatDiffersPerGroup() {
+    void theFollowerThatStartsAnElectionFirstVariesFromGroupToGroup() {
         int first = 0;
         for (int group = 1; group <= 100; group++) {
             int one = patience(1, group);

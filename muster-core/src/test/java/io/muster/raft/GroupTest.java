@@ -17,7 +17,7 @@ class GroupTest {
     private static final List<Standing> STANDINGS = List.of(Standing.GONE, Standing.LEARNER, Standing.VOTER);
 
     @Test
-    void electsALeaderAndCommits() {
+    void aGroupElectsALeaderAndCommitsEntries() {
         ToyGroup group = new ToyGroup(3, 1);
         group.run(100);
         assertNotNull(group.leader());
@@ -54,7 +54,7 @@ class GroupTest {
     }
 
     @Test
-    void shortTimeoutsElectOneLeaderThatStaysAndIsReplacedWhenItDies() {
+    void aGroupWithShortTimeoutsKeepsOneLeaderAndReplacesItAfterACrash() {
         // 50 ms, 150 ms and jitter 1 in ticks of 10 ms
         ElectionTiming timing = new ElectionTiming(5, 15, 15);
         for (long seed = 0; seed < 50; seed++) {

@@ -20,7 +20,7 @@ class LeaderTest {
     }
 
     @Test
-    void startsItsTermWithANoOp() {
+    void aLeaderStartsItsTermWithANoOpEntry() {
         Probe leader = leader();
         assertEquals(Role.LEADER, leader.replica.status().role());
         assertEquals(1, leader.replica.status().last());
@@ -29,7 +29,7 @@ class LeaderTest {
     }
 
     @Test
-    void sendsToFollowersInTheSameStepAsItsOwnAppend() {
+    void aLeaderSendsAnEntryToFollowersInTheSameStepAsItAppendsTheEntry() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
@@ -42,7 +42,7 @@ class LeaderTest {
     }
 
     @Test
-    void doesNotCountItsOwnUnsyncedTail() {
+    void aLeaderDoesNotCountItsOwnUnsyncedEntriesTowardsTheCommitMajority() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.step(propose(100));
@@ -53,7 +53,7 @@ class LeaderTest {
     }
 
     @Test
-    void aMajorityOfFollowersCommitsBeforeTheLeadersOwnDisk() {
+    void anEntryStoredByAMajorityOfFollowersCommitsBeforeTheLeaderHasStoredIt() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.step(propose(100));
@@ -65,7 +65,7 @@ class LeaderTest {
     }
 
     @Test
-    void neverCommitsAnEntryOfAnEarlierTermByCounting() {
+    void aLeaderNeverCommitsAnEntryOfAnEarlierTermByCountingReplicas() {
         // figure 8 of the paper: entry 2 of term 2 is on a majority, but only the no-op of term 4 commits it
         Probe leader = new Probe(1, Probe.log(3, 0, 1, 2), 1, 2, 3).lead(2);
         assertEquals(4, leader.replica.status().term());
@@ -76,7 +76,7 @@ class LeaderTest {
     }
 
     @Test
-    void backtracksByWholeTermsWhenLogsDiverge() {
+    void aLeaderBacktracksByWholeTermsWhenAFollowersLogDiverges() {
         long[] terms = new long[1_000];
         java.util.Arrays.fill(terms, 1);
         java.util.Arrays.fill(terms, 400, 1_000, 5);
@@ -131,7 +131,7 @@ class LeaderTest {
     }
 
     @Test
-    void pipelinesAppendsWithinTheFlowControlWindow() {
+    void aLeaderPipelinesAppendsWithinTheFlowControlWindow() {
         ReplicationLimits two = new ReplicationLimits(1 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 10);
         Probe leader = new Probe(1, Restored.empty(), two, 1, 2, 3).lead(2);
         leader.receive(leader.ack(2, 1));
@@ -147,7 +147,7 @@ class LeaderTest {
     }
 
     @Test
-    void announcesACommitInTheNextTickWithoutRequestingAReply() {
+    void aLeaderAnnouncesACommitInTheNextTickWithoutRequestingAReply() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         List<Message.Heartbeat> told = messages(leader.tick(1), Message.Heartbeat.class);
@@ -161,7 +161,7 @@ class LeaderTest {
     }
 
     @Test
-    void noticesALostAppendByTheNextHeartbeat() {
+    void aLeaderNoticesALostAppendByTheNextHeartbeat() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
@@ -178,7 +178,7 @@ class LeaderTest {
     }
 
     @Test
-    void asksAgainForAnAcknowledgementThatIsMissing() {
+    void aLeaderAsksAFollowerAgainForAMissingAcknowledgement() {
         // found by the simulator: with a full window and a lost acknowledgement nothing would ever move again
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
@@ -232,7 +232,7 @@ class LeaderTest {
     }
 
     @Test
-    void aLateAnswerToAPreVoteChangesNothing() {
+    void aLeaderIgnoresALatePreVoteReply() {
         // openraft 511f33c7: the second of two overlapping rounds started a campaign on the leader
         Probe leader = new Probe(1, Probe.log(5, 0, 1, 5), 1, 2, 3).lead(2);
         List<Effect> effects = leader.receive(new Message.VoteReply(GROUP, 3, 1, 6, true, 77, true));
@@ -252,7 +252,7 @@ class LeaderTest {
     }
 
     @Test
-    void stepsDownWithoutAQuorumWithinATimeout() {
+    void aLeaderStepsDownAfterAnElectionTimeoutWithoutHearingFromAQuorum() {
         Probe leader = leader();
         leader.tick(Probe.TIMING.electionTicks() + 1);
         assertTrue(leader.replica.status().role() != Role.LEADER);
@@ -263,7 +263,7 @@ class LeaderTest {
     }
 
     @Test
-    void stepsDownWhenItsOwnDiskDoesNotAnswer() {
+    void aLeaderStepsDownWhenItsOwnDiskHangs() {
         // hashicorp/raft issue 503: the disk hangs, heartbeats go on
         Probe leader = leader();
         leader.step(propose(1));
@@ -277,7 +277,7 @@ class LeaderTest {
 
     @Test
     @Tag("L3")
-    void probesAReturningFollowerOfAnIdleGroupWithAnEmptyAppend() {
+    void anIdleLeaderProbesAReturningFollowerWithAnEmptyAppend() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
@@ -301,7 +301,7 @@ class LeaderTest {
     }
 
     @Test
-    void refusesProposalsBeforeAppendingWhenItKnowsThatNoQuorumIsReachable() {
+    void aLeaderThatKnowsNoQuorumIsReachableRefusesProposalsWithoutAppendingThem() {
         Probe leader = leader();
         leader.step(new Input.PeerUnreachable(2), new Input.PeerUnreachable(3));
         List<Effect> effects = leader.step(propose(1));
@@ -312,7 +312,7 @@ class LeaderTest {
     }
 
     @Test
-    void refusesProposalsThatExceedTheEntrySizeOrUncommittedBytesLimit() {
+    void aLeaderRefusesProposalsOverTheEntrySizeOrUncommittedBytesLimit() {
         ReplicationLimits small = new ReplicationLimits(1 << 20, 8, 8 << 20, 100, 1 << 20, 1 << 20, 50, 10);
         Probe leader = new Probe(1, Restored.empty(), small, 1, 2, 3).lead(2);
         List<Effect> effects = leader.step(propose(1, 2, 3, 4));
@@ -327,7 +327,7 @@ class LeaderTest {
     }
 
     @Test
-    void readsOldEntriesForASlowFollowerFromTheLog() {
+    void aLeaderReadsOldEntriesFromStorageForASlowFollower() {
         ReplicationLimits tiny = new ReplicationLimits(1 << 20, 8, 8 << 20, 1 << 20, 1 << 20, 1, 1 << 20, 10);
         Probe leader = new Probe(1, Restored.empty(), tiny, 1, 2, 3).lead(2);
         leader.receive(leader.ack(2, 1));
@@ -371,7 +371,7 @@ class LeaderTest {
 
     /** Otherwise the leader would wait forever for a follower that has lost acknowledged entries. */
     @Test
-    void detectsAndResendsEntriesThatAVoterLostAfterAcknowledging() {
+    void aLeaderResendsEntriesThatAVoterLostAfterAcknowledgingThem() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         Message.Append early = toSecond(leader.step(propose(100)));

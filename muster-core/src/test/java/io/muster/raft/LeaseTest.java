@@ -150,7 +150,7 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterKeepsItsLeasePromiseAfterLosingTheLeaderConnection() {
+    void aVoterWithholdsItsVoteDuringALeaseEvenIfItsConnectionToTheLeaderBreaks() {
         Probe voter = bound();
         voter.step(new Input.PeerUnreachable(2));
         for (int i = 1; i < BINDING; i++) {
@@ -169,7 +169,7 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterKeepsItsLeasePromiseInALaterTerm() {
+    void aVoterWithholdsItsVoteDuringTheLeadersLeaseEvenInALaterTerm() {
         Probe voter = bound();
         voter.receive(new Message.HeartbeatReply(GROUP, 3, 1, 8, 0, 0, 0));
         assertEquals(8, voter.replica.status().term());
@@ -213,14 +213,14 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterVotesForATransferTargetDespiteItsLeasePromise() {
+    void aLeaderLeaseDoesNotStopAVoterFromVotingInALeadershipTransfer() {
         Probe voter = bound();
         voter.receive(new Message.Vote(GROUP, 3, 1, 6, false, 7, new EntryId(9, 4), true));
         assertTrue(messages(voter.sync(), Message.VoteReply.class).getFirst().granted());
     }
 
     @Test
-    void aTransferTargetCampaignsDespiteItsLeasePromise() {
+    void aLeaderLeaseDoesNotStopTheTargetOfALeadershipTransferFromCampaigning() {
         Probe voter = bound();
         voter.receive(new Message.TimeoutNow(GROUP, 2, 1, 5, new EntryId(1, 4)));
         assertEquals(2, messages(voter.sync(), Message.Vote.class).size());
@@ -228,7 +228,7 @@ class LeaseTest {
     }
 
     @Test
-    void aNodeUnawareOfItsPromotionAlsoWithholdsItsVote() {
+    void aNodeThatDoesNotKnowItIsAVoterWithholdsItsVoteDuringALeaderLease() {
         Probe joining = new Probe(
                 new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42), Restored.empty());
         joining.receive(new Message.Heartbeat(GROUP, 2, 1, 5, 1, 0, 0, true, false));
@@ -238,7 +238,7 @@ class LeaseTest {
     }
 
     @Test
-    void aTransferEndsLeasesForTheRestOfTheTerm() {
+    void aLeadershipTransferDisablesLeasesForTheRestOfTheTerm() {
         LeaderLease lease = new LeaderLease(TIMING);
         lease.want(0);
         assertTrue(lease.begins(1, 0));
@@ -253,7 +253,7 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterChangeEndsTheLeaseUntilANewRoundIsConfirmed() {
+    void aVoterChangeEndsTheLeaderLeaseUntilANewHeartbeatRoundIsConfirmed() {
         LeaderLease lease = new LeaderLease(TIMING);
         lease.want(0);
         lease.begins(1, 0);

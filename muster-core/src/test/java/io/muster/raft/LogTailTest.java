@@ -13,7 +13,7 @@ class LogTailTest {
      * compactions.
      */
     @Test
-    void holdsASuffixOfTheLogAndNoCompactedEntries() {
+    void theEntriesInMemoryAreAlwaysASuffixOfTheUncompactedLog() {
         SplittableRandom random = new SplittableRandom(5);
         for (int round = 0; round < 200; round++) {
             LogTail tail = new LogTail(new TermRuns(), 40 * 34);

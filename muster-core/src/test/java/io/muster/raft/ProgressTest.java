@@ -13,7 +13,7 @@ class ProgressTest {
     private final Progress progress = new Progress(2, SMALL, 1, 0);
 
     @Test
-    void probingAfterALostConnectionFreesTheInflightWindow() {
+    void messagesLostWithAConnectionStopCountingAsInFlightOnceTheLeaderProbes() {
         // etcd-io/raft e419ba5: a full window that was never emptied stalled the follower for ever
         progress.matched(0, 0);
         progress.sent(1, 1_000);
@@ -52,7 +52,7 @@ class ProgressTest {
     }
 
     @Test
-    void acknowledgementsFreeTheWindow() {
+    void anAcknowledgementLetsTheLeaderSendAgainAfterReachingTheInFlightLimit() {
         progress.matched(0, 0);
         progress.sent(1, 600);
         progress.sent(2, 600);

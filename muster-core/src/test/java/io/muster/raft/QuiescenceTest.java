@@ -56,7 +56,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aLeaderQuiescesOnceAllAgreeAndWakesForAProposal() {
+    void aLeaderSuspendsHeartbeatsOnceAllFollowersAgreeAndResumesThemOnAProposal() {
         quiesce();
         assertEquals(Role.LEADER, leader.replica.status().role());
         assertTrue(leader.replica.due() > leader.now() + ELECTION);
@@ -67,7 +67,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void anUnresponsiveFollowerPreventsQuiescenceUnlessItsNodeIsDown() {
+    void anUnresponsiveFollowerPreventsSuspendingHeartbeatsUnlessItsNodeIsDown() {
         idle(2 * ELECTION, 2);
         assertFalse(messages(leader.tick(ELECTION / 2), Message.Heartbeat.class).isEmpty());
         leader.step(new Input.PeerSilent(3, true));
@@ -78,7 +78,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void heartbeatsResumeWhenAFollowerWakes() {
+    void anIdleLeaderResumesHeartbeatsWhenAFollowerAsksForThem() {
         quiesce();
         long term = leader.replica.status().term();
         leader.receive(new Message.HeartbeatReply(GROUP, 3, 1, term, 1_000, 1, 1, false));
@@ -133,7 +133,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aFollowerQuiescesOnlyWhenCaughtUp() {
+    void aFollowerAgreesToSuspendHeartbeatsOnlyWhenCaughtUp() {
         Probe follower = Probe.fresh(1);
         follower.step(new Input.PeerSilent(2, false));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 1, EntryId.ZERO, 0, List.of(Probe.entry(1, 3))));
@@ -204,7 +204,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void quiescenceGrantsNoLease() {
+    void aLeaderHasNoLeaseWhileHeartbeatsAreSuspended() {
         ElectionTiming timing = new ElectionTiming(
                 Probe.TIMING.heartbeatTicks(), ELECTION, Probe.TIMING.jitterTicks(), 1, ELECTION / 2, ELECTION / 4);
         Probe reading = new Probe(1, Restored.empty(), timing, 1, 2, 3).lead(2);

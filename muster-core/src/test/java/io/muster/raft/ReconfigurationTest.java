@@ -37,7 +37,7 @@ class ReconfigurationTest {
 
     /** S18: otherwise two leaders could start changes with disjoint majorities. */
     @Test
-    void noChangeBeginsBeforeTheLeaderHasCommittedInItsTerm() {
+    void noMembershipChangeBeginsBeforeTheLeaderHasCommittedInItsTerm() {
         Probe leader = Probe.fresh(1).lead(2);
         assertInstanceOf(Refusal.ChangePending.class, refused(ask(leader, 4, Standing.LEARNER)));
     }
@@ -57,7 +57,7 @@ class ReconfigurationTest {
 
     /** Guards against: a learner is never promoted under steady load. */
     @Test
-    void underLoadANewVoterMustHoldWhatWasCommittedAnElectionTimeoutAgo() {
+    void aLearnerIsPromotedOnlyIfItHoldsTheEntriesCommittedAnElectionTimeoutAgo() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         leader.sync();
@@ -84,7 +84,7 @@ class ReconfigurationTest {
 
     /** Only one change runs at a time, and both majorities are needed until it ends (mutants MU42, MU45). */
     @Test
-    void aChangeNeedsBothMajoritiesAndLeavesJointConsensusAutomatically() {
+    void aVoterChangeNeedsOldAndNewMajoritiesAndLeavesJointConsensusByItself() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         leader.sync();
@@ -110,7 +110,7 @@ class ReconfigurationTest {
 
     /** The rule also covers a change that needs no joint consensus (mutant MU45). */
     @Test
-    void aSecondChangeIsRefusedWhileOneIsPending() {
+    void aSecondMembershipChangeIsRefusedWhileOneIsPending() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         assertInstanceOf(Refusal.ChangePending.class, refused(ask(leader, 5, Standing.LEARNER)));
@@ -118,7 +118,7 @@ class ReconfigurationTest {
 
     /** Otherwise an operator's mistake could stop a healthy group. */
     @Test
-    void aChangeThatLeavesNoMajorityInReachIsRefused() {
+    void aMembershipChangeThatLeavesNoReachableMajorityIsRefused() {
         Probe leader = leader();
         leader.step(new Input.PeerUnreachable(3));
         assertEquals(new Refusal.NoQuorum(1, 2), refused(ask(leader, 2, Standing.GONE)));
@@ -188,7 +188,7 @@ class ReconfigurationTest {
      * E4: the target is told to campaign only once it has the whole log, and then skips the timeout and the pre-vote.
      */
     @Test
-    void aTransferTargetIsElectedAsSoonAsItHasCaughtUp() {
+    void theTargetOfALeadershipTransferIsElectedAsSoonAsItHasCaughtUp() {
         Probe leader = leader();
         leader.step(Probe.propose(1));
         leader.sync();
@@ -211,7 +211,7 @@ class ReconfigurationTest {
 
     /** Covers invariant E5. */
     @Test
-    void writesResumeAfterATransferTimesOut() {
+    void writesResumeAfterALeadershipTransferTimesOut() {
         Probe leader = leader();
         leader.step(new Input.TransferAsked(9, 2));
         for (int i = 0; i < 11; i++) {
@@ -224,7 +224,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    void aNodeConfiguredNeverToLeadIgnoresATransfer() {
+    void aNodeConfiguredNeverToLeadIgnoresALeadershipTransfer() {
         ElectionTiming never = new ElectionTiming(10, 100, 50, 0);
         Replica observer = new Replica(
                 new ReplicaConfig(2, GROUP, Membership.ofVoters(1, 2, 3), never, ReplicationLimits.DEFAULT, 1),

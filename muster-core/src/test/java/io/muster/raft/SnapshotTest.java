@@ -98,7 +98,7 @@ class SnapshotTest {
 
     /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
-    void aFollowerWhoseUnacknowledgedEntriesWereCompactedIsProbedAtTheSnapshotIndex() {
+    void aLeaderThatCompactedUnacknowledgedEntriesProbesTheFollowerAtItsSnapshot() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 1));
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
@@ -209,7 +209,7 @@ class SnapshotTest {
 
     /** The follower has installed a snapshot with entries of a later leader. */
     @Test
-    void aLeaderStepsDownIfAFollowerIsAheadOfIt() {
+    void aLeaderStepsDownIfAFollowerAcknowledgesAnIndexBeyondTheLeadersLog() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 100));
         assertNotEquals(Role.LEADER, leader.replica.status().role());
@@ -296,7 +296,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aCompactedLogWithoutASnapshotIsRefused() {
+    void aReplicaRefusesToStartFromACompactedLogWithoutASnapshot() {
         TermRuns runs = new TermRuns();
         runs.startAt(new EntryId(7, 1));
         Restored gap = new Restored(new HardState(1, 0, 7), runs, List.of());

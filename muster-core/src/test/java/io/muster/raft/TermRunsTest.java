@@ -34,7 +34,7 @@ class TermRunsTest {
     }
 
     @Test
-    void behavesLikeAPlainListOfTerms() {
+    void randomChangesGiveTheSameResultsAsOnAPlainListOfTerms() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 300; round++) {
             TermRuns runs = new TermRuns();
@@ -105,7 +105,7 @@ class TermRunsTest {
     }
 
     @Test
-    void compactingToAnEntryNotInTheLogEmptiesIt() {
+    void compactingUpToAnEntryThatTheLogLacksEmptiesTheLog() {
         for (EntryId base : List.of(new EntryId(3, 4), new EntryId(9, 2))) {
             TermRuns runs = log(1, 1, 2, 2, 3);
             runs.startAt(base);

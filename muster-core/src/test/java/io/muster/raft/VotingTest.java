@@ -20,7 +20,7 @@ class VotingTest {
     }
 
     @Test
-    void grantsAVoteOnlyAfterItIsDurable() {
+    void aVoterSendsItsVoteOnlyAfterTheVoteIsDurable() {
         Probe voter = Probe.fresh(1);
         List<Effect> asked = voter.receive(vote(2, 1, EntryId.ZERO));
         assertEquals(
@@ -33,7 +33,7 @@ class VotingTest {
     }
 
     @Test
-    void grantsOneVotePerTermAlsoAfterARestart() {
+    void aVoterGrantsOneVotePerTermEvenAcrossARestart() {
         Probe voter = new Probe(1, Probe.log(5, 2), 1, 2, 3);
         List<Effect> second = voter.receive(vote(3, 5, new EntryId(9, 4)));
         assertFalse(messages(second, Message.VoteReply.class).getFirst().granted());
@@ -55,7 +55,7 @@ class VotingTest {
     }
 
     @Test
-    void refusesACandidateWhoseLogIsBehind() {
+    void aVoterRefusesACandidateWhoseLogIsBehind() {
         Probe voter = new Probe(1, Probe.log(4, 0, 1, 1, 3), 1, 2, 3);
         // longer, but of an earlier term
         voter.receive(vote(2, 6, new EntryId(9, 1)));
@@ -69,7 +69,7 @@ class VotingTest {
     }
 
     @Test
-    void aPreVoteChangesNothing() {
+    void grantingAPreVoteNeitherChangesTheVotersTermNorWritesToStorage() {
         Probe voter = new Probe(1, Probe.log(4, 2), 1, 2, 3);
         List<Effect> effects = voter.receive(preVote(3, 9, EntryId.ZERO));
         assertEquals(List.of(new Effect.Send(new Message.VoteReply(GROUP, 1, 3, 4, true, 7, true))), effects);
@@ -110,7 +110,7 @@ class VotingTest {
     }
 
     @Test
-    void asksForVotesOnlyAfterItsOwnVoteIsDurable() {
+    void aCandidateAsksForVotesOnlyAfterItsOwnVoteIsDurable() {
         Probe candidate = Probe.fresh(1);
         Message.Vote asked = candidate.campaign();
         List<Effect> won = candidate.receive(new Message.VoteReply(GROUP, 2, 1, 0, true, asked.round(), true));
@@ -122,7 +122,7 @@ class VotingTest {
     }
 
     @Test
-    void ownVoteCountsOnlyWhenDurable() {
+    void aCandidateCountsItsOwnVoteOnlyOnceTheVoteIsDurable() {
         Probe candidate = new Probe(1, Restored.empty(), 1);
         candidate.tick(30);
         assertEquals(Role.CANDIDATE, candidate.replica.status().role());
@@ -164,7 +164,7 @@ class VotingTest {
     }
 
     @Test
-    void ignoresMessagesForOtherGroupsAndNodes() {
+    void aReplicaIgnoresMessagesForOtherGroupsAndNodes() {
         Probe voter = Probe.fresh(1);
         assertTrue(voter.receive(new Message.Vote(GROUP + 1, 2, 1, 5, false, 1, EntryId.ZERO))
                 .isEmpty());

@@ -32,7 +32,7 @@ class WitnessTest {
     }
 
     @Test
-    void votesButDoesNotCampaignOnItsOwn() {
+    void aWitnessVotesButStartsNoElectionOnItsOwn() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         assertEquals(Role.WITNESS, witness.replica.status().role());
         assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty());
@@ -42,7 +42,7 @@ class WitnessTest {
     }
 
     @Test
-    void campaignsWhenACandidateLacksItsEntries() {
+    void aWitnessStartsAnElectionWhenACandidatesLogIsBehindTheWitnessLog() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         witness.tick(5_000);
         witness.receive(preVote(1, new EntryId(1, 1)));
@@ -50,7 +50,7 @@ class WitnessTest {
     }
 
     @Test
-    void doesNotCampaignOnceItHearsALeader() {
+    void aWitnessStartsNoElectionOnceItHearsFromALeader() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         witness.tick(5_000);
         witness.receive(preVote(1, new EntryId(1, 1)));
@@ -59,7 +59,7 @@ class WitnessTest {
     }
 
     @Test
-    void ignoresALeadershipTransfer() {
+    void aWitnessIgnoresALeadershipTransfer() {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         List<Effect> effects = witness.receive(new Message.TimeoutNow(GROUP, 1, WITNESS, 2, new EntryId(2, 2)));
         assertEquals(Role.WITNESS, witness.replica.status().role());
@@ -68,7 +68,7 @@ class WitnessTest {
     }
 
     @Test
-    void acceptsNoProposalsAndOffersNoSnapshotAsLeader() {
+    void aWitnessThatLeadsAcceptsNoProposalsAndOffersNoSnapshot() {
         Entry last = Probe.entry(3, 2);
         TermRuns terms = new TermRuns();
         terms.startAt(new EntryId(2, 1));
@@ -91,7 +91,7 @@ class WitnessTest {
 
     /** Only the leader and the witness hold an entry, and then the leader fails. */
     @Test
-    void passesTheDeadLeadersEntriesToTheSurvivorWhichThenLeads() {
+    void aWitnessPassesACrashedLeadersEntriesToALaggingVoterWhichThenLeads() {
         int witnessLed = 0;
         for (long seed = 0; seed < 200; seed++) {
             ToyGroup group = group(seed);

@@ -10,7 +10,10 @@ final class Commit {
 
     private Commit() {}
 
-    /** Describes the commit of the working directory. Does not fail if Git cannot tell. */
+    /**
+     * Returns the output of {@code git describe} for the working directory, or {@code "unknown"} if Git is missing or
+     * fails.
+     */
     static String describe() {
         try {
             Process git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=12")

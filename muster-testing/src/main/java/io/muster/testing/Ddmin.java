@@ -29,7 +29,7 @@ final class Ddmin<T> {
     enum End {
         /** Removing any single element from the result makes the failure disappear. */
         MINIMAL,
-        /** The budget was used up. */
+        /** The search reached its caller's limit and stopped early, so the result may not be minimal. */
         BUDGET,
         /** The failure did not recur, even with the whole list. */
         NOT_REPEATED
@@ -76,7 +76,10 @@ final class Ddmin<T> {
         return new Found<>(current, tries, spent ? End.BUDGET : End.MINIMAL);
     }
 
-    /** Tries removing each chunk in turn. Returns whether any could be removed. */
+    /**
+     * Tries to remove each run of {@code chunk} consecutive elements from the current list, and keeps a removal if the
+     * test still fails. Returns whether the list became shorter.
+     */
     private boolean sweep(int chunk) {
         boolean smaller = false;
         int start = 0;

@@ -41,10 +41,10 @@ final class FaultSearch {
     private int runs;
 
     /**
-     * Prepares a search.
+     * Prepares a search for a minimal set of faults that still makes a failed test fail in the same way.
      *
-     * @param clusters starts a cluster like that of the test
-     * @param whole the closed cluster on which the test failed
+     * @param clusters starts a new simulated cluster for each rerun of the test
+     * @param whole the cluster of the original failed run, already closed
      */
     FaultSearch(Rerun test, Function<Replay, Sim> clusters, Sim whole, Throwable failure) {
         this.test = test;
@@ -73,7 +73,10 @@ final class FaultSearch {
                 + Arrays.stream(what.getStackTrace()).filter(test::has).toList();
     }
 
-    /** Runs the search and returns its report. */
+    /**
+     * Reruns the failed test with fewer and fewer faults. Returns a text that lists the smallest set found that still
+     * causes the failure, or explains why none was found.
+     */
     String report() {
         Ddmin.End end = Ddmin.search(numbers(whole), this::faultsIfFailing, this::mayContinue)
                 .end();

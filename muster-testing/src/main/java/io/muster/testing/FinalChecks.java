@@ -37,9 +37,15 @@ final class FinalChecks {
     private static final long LOAD_MICROS = 7_000_000;
     /** Time without load in which the cluster settles. */
     private static final long IDLE_MICROS = 3_000_000;
-    /** The timeout of each liveness goal, in microseconds. */
+    /**
+     * The simulated time, in microseconds, that the cluster gets for each step of its recovery from the faults, such as
+     * leaving joint consensus or completing all open calls.
+     */
     private static final long TIMEOUT = 60_000_000;
-    /** Timeout for replicating a whole log, which some configurations do one entry at a time. */
+    /**
+     * The simulated time, in microseconds, that lagging nodes get to catch up after the faults. It is long because a
+     * node may need the whole log, and some simulations replicate only one entry at a time.
+     */
     private static final long CATCH_UP = 10 * TIMEOUT;
 
     private static final long STEP = 50_000;
@@ -62,7 +68,10 @@ final class FinalChecks {
     private final long healed;
     private List<Goal> probeGoals = List.of();
 
-    /** Starts the checks when the faults end. {@code healthyNodes} lists the nodes that must work from now on. */
+    /**
+     * Prepares the checks that the cluster recovers, at the moment when fault injection ends. {@code healthyNodes}
+     * lists the nodes that must work from now on.
+     */
     FinalChecks(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> healthyNodes) {
         this.world = world;
         this.oracles = oracles;
@@ -78,9 +87,10 @@ final class FinalChecks {
     }
 
     /**
-     * Advances time and runs all checks.
+     * Continues the simulation after the faults, and checks that the cluster elects a leader, answers clients and
+     * converges without having lost data.
      *
-     * @throws InvariantViolation if a liveness goal is not reached
+     * @throws InvariantViolation if the cluster does not recover in time or its final state is wrong
      */
     void judge() {
         await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), LOAD_MICROS));
@@ -193,7 +203,10 @@ final class FinalChecks {
         return new NothingRetained(calls, calls * CALL_BYTES);
     }
 
-    /** Returns a counter that increases whenever the cluster makes progress. */
+    /**
+     * Returns a measure of the cluster's progress: the sum of the acknowledged writes, the answered reads, and the
+     * commit and applied indexes of the healthy nodes.
+     */
     private long achieved() {
         long sum = acknowledged() + reads();
         for (List<NodeView> nodes : groups) {
@@ -216,7 +229,10 @@ final class FinalChecks {
         return world.counts().of("leaders elected");
     }
 
-    /** Checks that the nodes are idle. Retries, because a background snapshot may be in progress. */
+    /**
+     * Checks that the nodes have no pending work left. Keeps trying for {@code IDLE_MICROS} before it fails, because a
+     * background snapshot may be in progress.
+     */
     private void awaitIdle() {
         long end = now() + IDLE_MICROS;
         while (true) {

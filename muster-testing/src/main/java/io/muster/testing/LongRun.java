@@ -45,13 +45,14 @@ public final class LongRun {
     }
 
     /**
-     * Runs the seeds. The table lists each failure with the command that reproduces it.
+     * Runs randomized simulations with consecutive seeds until they add up to the given simulated time. Produces a
+     * summary table that lists each failure with the command that reproduces it.
      *
      * @param hours the simulated hours to run, which may be fractional
      * @param from first seed
      * @param table the file to which the summary table is written periodically and at the end
-     * @param threads how many seeds at a time
-     * @return the table
+     * @param threads the number of simulations to run in parallel
+     * @return the text of the summary table
      */
     public static String run(double hours, long from, Path table, int threads) {
         LongRun run = new LongRun(hours, from, threads);

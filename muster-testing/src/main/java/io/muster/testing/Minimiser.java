@@ -14,24 +14,24 @@ import java.util.Optional;
  */
 public final class Minimiser {
     /**
-     * The limits of a minimisation.
+     * Limits the effort spent on reducing a failed simulation to a smaller one that still fails.
      *
      * @param runs the maximum number of simulations
      * @param time the maximum real time, checked before each simulation
      */
     public record Budget(int runs, Duration time) {
         /**
-         * The default budget of 1,000 runs and 60 seconds. {@code -Dmuster.sim.minimise} sets the seconds; 0 disables
-         * minimisation.
+         * The default limits for reducing a failed simulation to a smaller one: 1,000 reruns and 60 seconds. {@code
+         * -Dmuster.sim.minimise} sets the seconds, and 0 turns the reduction off.
          */
         public static final Budget DEFAULT =
                 new Budget(1_000, Duration.ofSeconds(Integer.getInteger("muster.sim.minimise", 60)));
     }
 
     /**
-     * The result of a minimisation.
+     * The smallest simulation found that fails in the same way as the original one.
      *
-     * @param replay the minimised run
+     * @param replay the settings that reproduce this smaller simulation
      * @param faults the faults of the minimised run
      * @param before the number of faults in the original run
      * @param failure the failure of the minimised run, with a report on both runs

@@ -26,7 +26,10 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
     private static final String NONE = "none";
     private static final long LONGEST_MILLIS = Swarm.LONGEST_MICROS / 1_000;
 
-    /** Validates the values and copies the fault numbers. */
+    /**
+     * Checks that there is at least one client and that the duration of fault injection is in range, and makes an
+     * immutable copy of {@code faults}.
+     */
     public Replay {
         faults = faults == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(faults));
         if (clients < 1) {

@@ -21,7 +21,10 @@ final class Rerun {
         this.context = context;
     }
 
-    /** Records a setup method or the test method. */
+    /**
+     * Records that JUnit invoked a setup method or the test method, so that a rerun can invoke the same methods in
+     * order.
+     */
     void step(ReflectiveInvocationContext<Method> call) {
         steps.add(call);
     }

@@ -98,7 +98,7 @@ public final class Seeds {
     }
 
     /**
-     * Returns the trace hash of each seed that passed.
+     * Returns, for each seed whose simulation passed, a hash of all events of that simulation.
      *
      * @return the hashes by seed
      */
@@ -107,7 +107,7 @@ public final class Seeds {
     }
 
     /**
-     * Returns the failures.
+     * Returns one error for each simulation that failed, ordered by seed.
      *
      * @return empty if every seed passed
      */

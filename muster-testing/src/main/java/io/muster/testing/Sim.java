@@ -375,7 +375,7 @@ public final class Sim implements AutoCloseable {
         check();
     }
 
-    /** Sets the virtual time after which any wait fails. */
+    /** Sets a limit on the virtual time of the simulation. A test that waits or advances time beyond it fails. */
     void endAt(Duration time) {
         world.scheduler().endAt(micros(time));
     }

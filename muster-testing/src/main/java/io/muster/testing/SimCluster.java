@@ -235,7 +235,10 @@ public final class SimCluster {
         }
     }
 
-    /** Drops matching messages until the filters are cleared. */
+    /**
+     * Makes the simulated network drop every Raft message that matches the predicate, until the test calls {@code
+     * clearFilters()} on the network.
+     */
     public void drop(Predicate<Message> dropped) {
         world.network()
                 .filter((from, to, frame) -> !Frames.isMessage(frame)

@@ -52,7 +52,10 @@ final class SimExtension
         return Sim.open(replay, wanted.nodes(), beans, config(wanted.config()), () -> again);
     }
 
-    /** Finds the annotation on the class, a superclass or an enclosing class. */
+    /**
+     * Returns the {@code MusterTest} annotation of a test class, looking also at its superclasses and enclosing
+     * classes.
+     */
     private static MusterTest annotation(Class<?> test) {
         for (Class<?> at = test; at != null; at = at.getEnclosingClass()) {
             MusterTest found = at.getAnnotation(MusterTest.class);
@@ -63,7 +66,10 @@ final class SimExtension
         throw new IllegalStateException(test.getName() + " has no @MusterTest");
     }
 
-    /** Returns a different seed for each repetition, unless a system property fixes it. */
+    /**
+     * Returns the simulation seed for a test: the annotation's seed, increased by one for each further run of a
+     * repeated test. The system property {@code muster.sim.seed} overrides it.
+     */
     private static long seed(MusterTest wanted, ExtensionContext context) {
         Long again = Long.getLong("muster.sim.seed");
         if (again != null) {

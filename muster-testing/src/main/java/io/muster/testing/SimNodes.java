@@ -179,9 +179,11 @@ public final class SimNodes implements AutoCloseable {
     }
 
     /**
-     * Crashes and wipes all nodes, and sets {@code muster.restore.from} on them. {@link #restart} them in any order.
+     * Simulates restoring the cluster from a backup. Crashes all nodes, erases their data and sets {@code
+     * muster.restore.from} to the backup. The test must then {@link #restart} the nodes, in any order.
      *
-     * @param backup a backup that was taken since the last recovery; it must stay while nodes are wiped
+     * @param backup a backup taken since the last disaster recovery; it must exist for as long as wiped nodes are
+     *     restarted
      */
     public void restore(Path backup) {
         recovery.restore(backup);
@@ -428,9 +430,9 @@ public final class SimNodes implements AutoCloseable {
         }
 
         /**
-         * Sets configuration keys of single nodes, which override those of all nodes.
+         * Sets configuration properties that differ from node to node. They override the properties set for all nodes.
          *
-         * @param keys called with the node id at each start
+         * @param keys returns the properties for a node id; called each time the node starts
          * @return this builder
          */
         public Builder properties(Function<String, Map<String, String>> keys) {

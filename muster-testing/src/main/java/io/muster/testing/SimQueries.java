@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Evaluates the conditions for which {@link Sim} and {@link SimNodes} wait, without advancing time. */
 record SimQueries(SimWorld world) {
-    /** Returns the leaders of a group that a majority follows and can reach, as the nodes report through their API. */
+    /**
+     * Returns the ids of the nodes that claim to lead the group and that a majority of the nodes follows and can reach.
+     * {@code nodes} looks up a node by id, so that it can be asked through its public API.
+     */
     List<String> leaders(String group, Function<String, MusterNode> nodes) {
         List<SimNode> active = world.nodes().stream()
                 .filter(node -> node.node() != null && !node.still())
@@ -31,7 +34,10 @@ record SimQueries(SimWorld world) {
         return leader.name().equals(follower.glance(group).leaderId());
     }
 
-    /** Returns the leader of the first group that a majority of the replicas follows and can reach, or null. */
+    /**
+     * Returns the id of the leader of Raft group 0, or null unless a majority of the nodes follows that leader and can
+     * reach it.
+     */
     @Nullable
     String firstGroupLeader() {
         for (SimNode node : world.nodes()) {
@@ -54,7 +60,10 @@ record SimQueries(SimWorld world) {
                 && !world.network().isCut(other.index(), one.index());
     }
 
-    /** Returns whether the running nodes among the given ones have committed and applied the same log of a group. */
+    /**
+     * Returns whether the given nodes have equally long logs for a Raft group and have committed and applied all of
+     * their entries. Stopped nodes are ignored; if none is running, the result is false.
+     */
     static boolean converged(List<SimNode> nodes, int group) {
         List<Status> running = nodes.stream()
                 .filter(SimNode::running)

@@ -43,13 +43,13 @@ public final class SwarmRun {
     private static final long TENANTS_SALT = 0x7e4a_2715_0d1eL;
 
     /**
-     * The result of a run.
+     * The statistics of one randomized simulation that passed.
      *
      * @param seed its seed
-     * @param hash hash over all events
+     * @param hash a hash of all events, which is the same in every run of the seed
      * @param simulatedMicros the simulated duration
      * @param events how many events there were
-     * @param checks how many checks ran
+     * @param checks how many invariant checks ran
      * @param counts the number of events of each kind
      */
     public record Result(long seed, long hash, long simulatedMicros, long events, long checks, Counts counts) {}
@@ -109,7 +109,7 @@ public final class SwarmRun {
     }
 
     /**
-     * Runs the complete simulation of a seed.
+     * Runs the randomized simulation that the seed determines, with none of its faults or clients left out.
      *
      * @throws SimFailure if an invariant was broken or the cluster did not recover
      */

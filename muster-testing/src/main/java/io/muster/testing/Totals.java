@@ -35,7 +35,10 @@ final class Totals {
         return simulatedMicros / 1_000_000;
     }
 
-    /** Returns the totals and the event counts as rows of a Markdown table. */
+    /**
+     * Returns Markdown table rows with the numbers of seeds, events and invariant checks, followed by one row for each
+     * named event counter.
+     */
     synchronized String rows() {
         StringBuilder text = new StringBuilder();
         row(text, "seeds", seeds);

@@ -61,7 +61,7 @@ class AvailabilityScenarioTest {
     }
 
     @Test
-    void aRollingRestartStopsWritesForLessThan200MillisecondsAStep() {
+    void eachLeaderStopInARollingRestartBlocksWritesForLessThan200Milliseconds() {
         for (int step = 1; step <= 3; step++) {
             SimNode leader = cluster.leader();
             Gaps gaps = new Gaps(cluster.otherThan(leader));

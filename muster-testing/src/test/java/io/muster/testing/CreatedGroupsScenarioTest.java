@@ -120,7 +120,7 @@ class CreatedGroupsScenarioTest {
 
     /** Any majority that could still commit in the group must learn of the deletion first. */
     @Test
-    void aDeletionWaitsForAMajority() {
+    void deletingAGroupSucceedsOnlyWhileAMajorityIsRunning() {
         SimCluster cluster = start(202, 3);
         write(create(cluster.node(1)), 1);
         cluster.node(2).crash(SimDisk.Loss.NONE);

@@ -35,7 +35,7 @@ class DdminTest {
     }
 
     @Test
-    void findsAnEmptyFailingSubsetImmediately() {
+    void aFailureThatNeedsNoElementIsReducedToTheEmptyListInTwoTries() {
         assertEquals(new Ddmin.Found<>(List.of(), 2, Ddmin.End.MINIMAL), search(HUNDRED, part -> true));
     }
 
@@ -83,7 +83,7 @@ class DdminTest {
     }
 
     @Test
-    void elementsThatAFailingRunNeverUsedAreLeftOutOfLaterTries() {
+    void theSearchDropsListElementsThatAFailingRunNeverUsed() {
         List<List<Integer>> asked = new ArrayList<>();
         Ddmin.Found<Integer> found = Ddmin.search(
                 HUNDRED,
@@ -112,7 +112,7 @@ class DdminTest {
     }
 
     @Test
-    void withoutAnyBudgetNothingIsTried() {
+    void aSearchThatIsAllowedNoTriesReturnsTheWholeList() {
         assertEquals(
                 new Ddmin.Found<>(HUNDRED, 0, Ddmin.End.BUDGET),
                 Ddmin.search(HUNDRED, when(part -> true), () -> false));

@@ -265,7 +265,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aTransientReadErrorFailsOnlyOneStart() {
+    void aNodeThatFailsToStartOnATransientReadErrorStartsOnTheNextAttempt() {
         SimCluster cluster = SimCluster.start(68, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -303,7 +303,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aNodeNeedsOneIntactCopyOfItsIdentityToVote() {
+    void aNodeStartsOnlyIfOneOfTheTwoCopiesInItsIdentityFileIsIntact() {
         SimCluster cluster = SimCluster.start(70, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -26,7 +26,7 @@ class ElectionScenarioTest {
     private static final SimOptions PRODUCT = THREE.withTiming(new ElectionTiming(30, 300, 150));
 
     @Test
-    void aLongerLogOfAnOlderTermDoesNotWin() {
+    void aCandidateWithALongerLogButAnOlderLastTermLosesTheElection() {
         SimCluster cluster = SimCluster.start(31, THREE);
         SimNode n1 = cluster.node(1);
         SimNode n2 = cluster.node(2);
@@ -147,7 +147,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aLeaderThatStopsSilentlyIsReplacedWithinThreeTimeouts() {
+    void aLeaderThatStopsSilentlyIsReplacedWithinThreeElectionTimeouts() {
         for (long seed = 300; seed < 300 + Depth.of(5, 50); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();

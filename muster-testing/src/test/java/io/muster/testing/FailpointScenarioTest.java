@@ -95,7 +95,7 @@ class FailpointScenarioTest {
 
     @Test
     @Tag("E5")
-    void aLeaderThatCrashesDuringATransferIsReplacedAndTheNextTransferCompletes() {
+    void aLeadershipTransferSucceedsAfterTheLeaderCrashedDuringThePreviousOne() {
         SimCluster cluster = SimCluster.start(82, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();

@@ -23,7 +23,7 @@ class FullDisksScenarioTest {
     /** Guards against: the write reports a missing quorum instead of full disks. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void writesTimingOutWhileLeadershipMovesBetweenFullNodesFailWithDiskFull(long seed) {
+    void timedOutWritesReportDiskFullWhileLeadershipMovesAmongNodesWithFullDisks(long seed) {
         SimCluster cluster = SimCluster.start(seed, SimOptions.THREE_NODES);
         Caller caller = cluster.caller();
         SimNode node = cluster.leader();

@@ -57,7 +57,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aNodeThatLostAcknowledgedEntriesElectsNoCandidateWithoutThem() {
+    void aNodeThatLostAcknowledgedEntriesDoesNotHelpElectACandidateThatLacksThem() {
         write(leader);
         follower.crash(SimDisk.Loss.NONE);
         SimData.Backup shorter = follower.data().backup();
@@ -96,7 +96,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aTransferTargetIsElectedWhileTheLeaderIsAlive() {
+    void theTargetOfALeadershipTransferIsElectedAlthoughTheOldLeaderIsAlive() {
         write(leader);
         long term = cluster.term();
         leader.call(running -> {
@@ -144,7 +144,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aNodeWithAGapBeforeItsLogDoesNotStartAndSaysWhy() {
+    void aNodeWithACompactedLogButNoSnapshotRefusesToStartAndSaysWhy() {
         for (int i = 0; i < 50; i++) {
             write(leader);
         }

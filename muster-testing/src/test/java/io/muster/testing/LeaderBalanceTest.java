@@ -45,7 +45,7 @@ class LeaderBalanceTest {
     }
 
     @Test
-    void aReturningNodeGetsItsShareOfLeadersAndBalancingStops() {
+    void aRestartedNodeComesToLeadItsShareOfGroupsAndLeadershipThenStaysPut() {
         try (SimNodes sim = afterRestart("true")) {
             for (String node : sim.ids()) {
                 assertTrue(Math.abs(led(sim, node) - 10) <= 3, node + " leads " + led(sim, node));
@@ -64,7 +64,7 @@ class LeaderBalanceTest {
     }
 
     @Test
-    void aDrainedNodeReceivesNoLeadership() {
+    void aNodeThatWasAskedToStepDownInAllGroupsIsNotMadeLeaderAgain() {
         try (SimNodes sim = afterRestart("true")) {
             GROUPS.stream().filter(sim.node("n1")::isLeader).toList().forEach(group -> sim.node("n1")
                     .administration()

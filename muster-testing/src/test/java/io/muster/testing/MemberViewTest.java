@@ -49,7 +49,7 @@ final class MemberViewTest {
     }
 
     @Test
-    void eachChangeOfLabelsIsOneEventAndARestartRestoresTheConfiguredOnes() {
+    void eachLabelChangeFiresOneEventAndARestartRestoresTheConfiguredLabels() {
         List<String> updates = new ArrayList<>();
         sim.node("n1").listen(event -> {
             if (event instanceof ClusterEvent.MemberUpdated updated) {
@@ -77,7 +77,7 @@ final class MemberViewTest {
     }
 
     @Test
-    void anInvalidLabelChangesNothing() {
+    void anInvalidNodeLabelIsRefusedAndTheExistingLabelsAreKept() {
         var refused = assertThrows(IllegalArgumentException.class, () -> label("n1", "gpu", "<b>"));
         assertTrue(refused.getMessage().contains("'<b>' is not a valid label"), refused.getMessage());
         assertEquals(Set.of("zone=a"), sim.node("n1").administration().labels());
@@ -95,7 +95,7 @@ final class MemberViewTest {
     }
 
     @Test
-    void anObserverHearsEveryChangeUntilItIsClosedEvenIfItThrows() throws Exception {
+    void aMemberObserverThatThrowsStillReceivesEveryChangeUntilClosed() throws Exception {
         List<Boolean> heard = new ArrayList<>();
         AutoCloseable observation = sim.node("n1")
                 .when()

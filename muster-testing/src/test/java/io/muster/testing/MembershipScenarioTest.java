@@ -54,14 +54,14 @@ class MembershipScenarioTest {
 
     /** Guards against: a stop while two voters become three leaves the group without a leader. */
     @Test
-    void aGracefulStopWaitsForAVoterChange() {
+    void aGracefulNodeStopLetsAPendingVoterChangeComplete() {
         beginAPromotion().stop();
         cluster.run(5_000);
         assertFalse(cluster.leader().status().committed().electorate().joint());
     }
 
     @Test
-    void theUnreadyReasonNamesTheOldVotersWhenTheyLackAQuorumInJointConsensus() {
+    void anUnreadyNodeReportsThatTheOldVotersLackAQuorumDuringJointConsensus() {
         SimNode lost = beginAPromotion();
         lost.crash(SimDisk.Loss.NONE);
         cluster.run(5_000);

@@ -75,7 +75,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void aHungQuiescentLeaderIsReplacedWithinThreeTimeouts() {
+    void aHungLeaderOfAnIdleGroupIsReplacedWithinThreeElectionTimeouts() {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
@@ -100,7 +100,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void aQuiescentNodeWithoutAQuorumIsUnreadyWithinTwoTimeouts() {
+    void anIdleNodeThatLosesItsQuorumIsUnreadyWithinTwoElectionTimeouts() {
         SimCluster cluster = silent(2, PRODUCT);
         SimNode leader = cluster.leader();
         cluster.isolate(leader);

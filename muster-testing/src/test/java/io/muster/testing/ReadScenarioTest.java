@@ -147,7 +147,7 @@ class ReadScenarioTest {
 
     @Test
     @Tag("RD4")
-    void aRestartedVoterKeepsItsLeasePromise() {
+    void aRestartedVoterDoesNotVoteWhileTheOldLeadersLeaseMayBeValid() {
         for (long seed = 50; seed < 60; seed++) {
             SimCluster cluster = SimCluster.start(seed, THREE);
             Caller caller = cluster.caller();

@@ -36,7 +36,7 @@ class ReplayTest {
     }
 
     @Test
-    void invalidValuesAreRefused() {
+    void aReplayCommandWithoutASeedOrWithInvalidPropertiesIsRefused() {
         String seed = "-Dmuster.sim.seed=1 ";
         assertThrows(IllegalArgumentException.class, () -> Replay.of("mvn test"));
         assertThrows(IllegalArgumentException.class, () -> Replay.of(seed + "-Dmuster.sim.faults=3;17"));

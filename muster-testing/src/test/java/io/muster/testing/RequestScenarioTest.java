@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestScenarioTest {
     @Test
-    void followersExchangeRequestsUntilTheyArePartitioned() {
+    void aRequestBetweenFollowersSucceedsButHasAnUnknownOutcomeDuringAPartition() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);
         SimNode leader = cluster.leader();
         SimNode from = cluster.otherThan(leader);

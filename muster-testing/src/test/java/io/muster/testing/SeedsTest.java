@@ -107,7 +107,7 @@ class SeedsTest {
     private record Demand(String what, long atLeast) {}
 
     @Test
-    void everySeedKeepsAllInvariants() {
+    void randomizedSimulationsOfManySeedsViolateNoInvariant() {
         Long single = Long.getLong("muster.sim.seed");
         long from = single != null ? single : Long.getLong("muster.sim.from", 0);
         long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(20, COUNT));

@@ -156,7 +156,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aGroupThatOneNodeLacksConvergesOnTheOthers() {
+    void waitingForReplicasToConvergeSkipsANodeThatDoesNotHostTheGroup() {
         try (SimNodes sim = SimNodes.builder(1)
                 .groups(id -> id.equals("n3") ? counters(GROUP, "b") : counters(GROUP, "a", "b"))
                 .start()) {
@@ -217,7 +217,7 @@ class SimNodesTest {
     }
 
     @Test
-    void theSeedDecidesTheInterleaving() {
+    void theSeedDeterminesHowConcurrentTasksInterleave() {
         assertEquals(interleaving(2), interleaving(2));
         assertNotEquals(interleaving(2), interleaving(3));
     }
@@ -292,7 +292,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aTimeJumpEndsSleepsAndAdvancesEntryTimestamps() {
+    void skippingVirtualTimeWakesSleepingTasksAndAdvancesLogEntryTimestamps() {
         try (SimNodes sim = cluster(1).start()) {
             MusterNode node = sim.node("n2");
             long before = write(node);

@@ -152,7 +152,7 @@ class WholeNodeTest {
     }
 
     @Test
-    void aStoppingLeaderDoesNotTransferToANodeThatJustLostPower() {
+    void aStoppingLeaderDoesNotTransferLeadershipToANodeThatJustLostPower() {
         for (int other = 1; other < 5; other++) {
             SimCluster cluster = SimCluster.start(45, THREE.withNodes(5));
             SimNode leader = cluster.leader();

@@ -7,7 +7,7 @@ public final class Tally {
     private final Electorate electorate;
     private final TreeMap<Long, Boolean> answers = new TreeMap<>();
 
-    /** Creates an empty tally. */
+    /** Starts counting the votes of one election round among the given voters. */
     public Tally(Electorate electorate) {
         this.electorate = electorate;
     }

@@ -5,7 +5,10 @@ import java.util.List;
 
 /** The voters of a group: distinct node keys in ascending order, and the size of their majority. Immutable. */
 public final class VoterSet {
-    /** The empty set, used by a node that has not been admitted yet. It never has a majority. */
+    /**
+     * The empty voter set, used by a node that has not joined the cluster yet. No votes can form a majority of this
+     * set.
+     */
     public static final VoterSet NONE = new VoterSet(new long[0]);
 
     private final long[] keys;

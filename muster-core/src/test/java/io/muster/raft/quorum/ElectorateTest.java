@@ -34,7 +34,7 @@ class ElectorateTest {
 
     /** S18: checks exhaustively that the quorums of consecutive configurations intersect. */
     @Test
-    void quorumsOfNeighbouringConfigurationsIntersect() {
+    void everyJointQuorumIntersectsEveryQuorumOfTheOldAndOfTheNewVoters() {
         int pairs = 0;
         for (int from = 1; from < 1 << NODES; from++) {
             for (int to = 1; to < 1 << NODES; to++) {

@@ -65,7 +65,7 @@ class QuorumTest {
     }
 
     @Test
-    void votersAreDistinctAndNotZero() {
+    void aVoterSetRejectsAnEmptyListDuplicateKeysAndKeyZero() {
         assertThrows(IllegalArgumentException.class, () -> VoterSet.of());
         assertThrows(IllegalArgumentException.class, () -> VoterSet.of(1, 2, 1));
         assertThrows(IllegalArgumentException.class, () -> VoterSet.of(0, 2));

@@ -12,8 +12,9 @@ final class AckDurable extends Checker {
     private static final int REQUESTS = 4096;
 
     /**
-     * Maps a node's recent append requests to the last entry that an acknowledgement would cover. Requests of earlier
-     * terms are never acknowledged and are not stored.
+     * The append requests that a node has recently received. For each request id it keeps the last entry of the
+     * request, which must be durable before the node acknowledges. Requests from earlier terms need not be kept,
+     * because they are never acknowledged.
      */
     private static final class Requests {
         private final long[] terms = new long[REQUESTS];

@@ -29,9 +29,11 @@ interface CallChecker extends Invariant {
     default void invoked(long serial, int client, int key) {}
 
     /**
-     * Called when a node applies a write, except for a deduplicated retry.
+     * Called when a node applies a client's write. It is not called for a retry that the node recognizes as a
+     * duplicate.
      *
-     * @param known the effect of the same write on another node or incarnation, or null
+     * @param known the outcome recorded when the same write was applied on another node or before a restart, or null if
+     *     this is the first time
      */
     default void executed(NodeView node, Effect effect, @Nullable Effect known) {}
 
@@ -47,6 +49,9 @@ interface CallChecker extends Invariant {
     /** Called when a read is answered. */
     default void read(Observation seen) {}
 
-    /** Checks a caught-up node against the history. {@code scan} returns the node's value for a key, or 0 if absent. */
+    /**
+     * Checks the key-value state of a node that has caught up against the recorded client writes. {@code scan} returns
+     * the node's value for a key, or 0 if the key is absent.
+     */
     default void scanned(NodeView node, IntToLongFunction scan) {}
 }

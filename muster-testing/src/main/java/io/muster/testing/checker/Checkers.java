@@ -128,7 +128,7 @@ public final class Checkers extends Checker {
                 new SameAnswer()));
     }
 
-    /** Returns how many single checks have run. */
+    /** Returns the number of checks run so far, counting one for each checker that was notified of an event. */
     public long checks() {
         return checks;
     }

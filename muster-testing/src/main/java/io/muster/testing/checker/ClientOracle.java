@@ -13,7 +13,10 @@ public final class ClientOracle {
     private long acknowledged;
     private long reads;
 
-    /** Creates an oracle with all client-side checkers. */
+    /**
+     * Creates an oracle that checks the results of client reads and writes against all of its invariants, such as that
+     * no acknowledged write is lost.
+     */
     public ClientOracle() {
         all = new CallChecker[] {
             new NoPhantom(history),
@@ -29,7 +32,10 @@ public final class ClientOracle {
         };
     }
 
-    /** Creates an oracle with a single checker. */
+    /**
+     * Creates an oracle that checks client results against only one invariant instead of all. The function creates that
+     * invariant's checker from the shared history of writes.
+     */
     ClientOracle(Function<WriteHistory, CallChecker> one) {
         all = new CallChecker[] {one.apply(history)};
     }
@@ -53,13 +59,14 @@ public final class ClientOracle {
     }
 
     /**
-     * Records that a node applied a write. Not called for a deduplicated retry.
+     * Records and checks a client's write that a node has applied. This is not called for a retry that the node
+     * recognizes as a duplicate.
      *
      * @param node the applying node
-     * @param index position of the entry
-     * @param serial number of the write
-     * @param sets false if it removes the key
-     * @param before serial that the key had before, 0 if it was absent
+     * @param index the log index of the write
+     * @param serial the unique number of the write
+     * @param sets true if the write sets its key, false if it removes the key
+     * @param before the number of the write that previously set the key, or 0 if the key was absent
      */
     public void executed(NodeView node, long index, long serial, boolean sets, long before) {
         Attempt attempt = history.attempt(serial);
@@ -79,7 +86,10 @@ public final class ClientOracle {
         }
     }
 
-    /** Records the acknowledgement of a write, with the log index and the replaced value that its reply reports. */
+    /**
+     * Records that a client has received the reply to the write numbered {@code serial}. According to the reply, the
+     * write was applied at log position {@code index} and overwrote the value {@code before}.
+     */
     public void acknowledged(long serial, long index, long before) {
         for (CallChecker each : all) {
             each.acknowledged(serial, index, before);
@@ -121,7 +131,10 @@ public final class ClientOracle {
         read(new CallChecker.Observation(client, demanded, true, key, value, position));
     }
 
-    /** Records a read like {@code read}, but for a level that does not guarantee monotonic reads. */
+    /**
+     * Records and checks a client's read at a consistency level that may return older data than the client has already
+     * seen. The parameters are those of {@code read}.
+     */
     public void readAnywhere(int client, long demanded, int key, long value, long position) {
         read(new CallChecker.Observation(client, demanded, false, key, value, position));
     }
@@ -134,7 +147,8 @@ public final class ClientOracle {
     }
 
     /**
-     * Compares a surviving node with everything that was ever acknowledged or read, key by key.
+     * Checks that no data was lost: for each key, the node's final value must agree with every write that was
+     * acknowledged to a client or seen by a read.
      *
      * @param node a node that has caught up
      * @param scan the value that the node has for a key, 0 if absent

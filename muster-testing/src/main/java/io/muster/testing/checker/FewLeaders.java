@@ -25,7 +25,10 @@ public final class FewLeaders implements Invariant {
         return "L2";
     }
 
-    /** Fails if there were too many elections, given the total number of leaders elected so far. */
+    /**
+     * Throws if more than three leaders per Raft group, on average, have been elected since this check was created.
+     * {@code elected} is the number of leaders elected in the whole simulation so far.
+     */
     public void check(long elected) {
         if (elected - before > (long) CHANGES_MAX * groups) {
             throw new InvariantViolation(

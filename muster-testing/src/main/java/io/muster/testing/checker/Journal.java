@@ -196,7 +196,10 @@ public final class Journal {
         pending.clear();
     }
 
-    /** Checks that recovery found exactly the durable state plus a prefix of the pending writes. */
+    /**
+     * Checks the log and hard state that a node has read from its disk after a restart. They must equal what was
+     * durable before the crash, plus some prefix of the writes that were still pending.
+     */
     public void recovered(String node, Ledger found, HardState state) {
         String before = text(durable, durableState);
         int possible = pending.size();

@@ -11,7 +11,10 @@ import io.muster.raft.Role;
  * does.
  */
 final class KnownBeforeRead extends Checker {
-    /** The range of read ids of one incarnation, and the highest read index granted to them. */
+    /**
+     * The reads of one node since its last start: the range of their ids, and the highest read index granted to any of
+     * them.
+     */
     private static final class Incarnation {
         private boolean asked;
         private long first;

@@ -25,10 +25,16 @@ import java.util.Set;
 final class LeaseKept extends Checker {
     private record Round(long number, long tick) {}
 
-    /** A transfer target, which may be elected in a term despite lease promises. */
+    /**
+     * The target of a leadership transfer, and the term in which it stands for election. Voters may vote for it in that
+     * term, even if they have promised to withhold their votes during the old leader's lease.
+     */
     private record TransferTarget(long term, long candidate) {}
 
-    /** The lease state of a node's current incarnation. */
+    /**
+     * What the lease checker has seen of one node since the node last started: its clock, how long it must withhold its
+     * vote, and the lease-renewing heartbeats that it sent as leader.
+     */
     private static final class Clock {
         private boolean ticked;
         private long now;

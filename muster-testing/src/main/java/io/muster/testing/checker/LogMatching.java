@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class LogMatching extends Checker {
     private static final long NONE = -1;
 
-    /** The hashes seen for the consecutive entries of one term. */
+    /**
+     * The log hashes for the entries of one Raft term. For each index it keeps the first hash seen on any node, and
+     * that node, so that other logs can be compared with it.
+     */
     private static final class Term {
         private final long term;
         private long first;
@@ -24,7 +27,10 @@ final class LogMatching extends Checker {
             Arrays.fill(hashes, NONE);
         }
 
-        /** Returns the first hash seen at an index, recording the given one if there is none. */
+        /**
+         * Returns the first log hash that any node had at an index of this term. If there is none yet, records and
+         * returns {@code hash}, which comes from the log of the node {@code holder}.
+         */
         long firstSeen(long index, long hash, NodeView holder) {
             int place = place(index);
             if (hashes[place] == NONE) {

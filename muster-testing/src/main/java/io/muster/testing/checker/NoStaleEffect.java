@@ -13,7 +13,10 @@ import io.muster.raft.Write;
  * term changes nothing, except that a candidate may be informed of the newer term.
  */
 final class NoStaleEffect extends Checker {
-    /** The latest tick and the last index passed to the state machine since a replica started. */
+    /**
+     * What the checker has seen of one replica since the replica last started: its latest clock tick, and the last log
+     * index that it passed to its state machine.
+     */
     private static final class Incarnation {
         private long tick = Long.MIN_VALUE;
         private long handed;

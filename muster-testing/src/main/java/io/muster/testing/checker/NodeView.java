@@ -14,7 +14,7 @@ public interface NodeView {
     /** Returns the display name, such as {@code n1}. */
     String name();
 
-    /** Returns the replica settings of the latest incarnation. */
+    /** Returns the settings with which this node's replica was last started. */
     ReplicaConfig config();
 
     /** Returns whether the node is running. */
@@ -23,13 +23,15 @@ public interface NodeView {
     /** Returns how many times the node has been started. */
     int incarnation();
 
-    /** Returns the state after the latest step, even if the node is down. */
+    /** Returns the replica's status after it handled its latest input, even if the node is now down. */
     Status status();
 
-    /** Returns the state before the latest step, or the initial state if there was no step. */
+    /**
+     * Returns the replica's status before it handled its latest input, or its initial status if it has handled none.
+     */
     Status before();
 
-    /** Returns the input of the current or latest step, or null before the first step. */
+    /** Returns the input that the replica is handling or handled last, or null if it has not received one yet. */
     @Nullable
     Input given();
 

@@ -11,7 +11,10 @@ public final class NothingRetained implements Invariant {
     private final long calls;
     private final long bytes;
 
-    /** Creates a checker with limits on the pending calls and bytes of one node. */
+    /**
+     * Creates a check that no node holds more than {@code calls} unanswered client requests, or more than {@code bytes}
+     * bytes for them.
+     */
     public NothingRetained(long calls, long bytes) {
         this.calls = calls;
         this.bytes = bytes;
@@ -22,12 +25,18 @@ public final class NothingRetained implements Invariant {
         return "L7";
     }
 
-    /** Checks that a node's gauges are within the limits under load. */
+    /**
+     * Checks that the queued requests and bytes in flight that a node's metrics show stay within this checker's limits
+     * under load.
+     */
     public void bounded(String node, Map<String, Long> metrics) {
         demand(node, metrics, calls, bytes);
     }
 
-    /** Checks that a node's gauges are 0 after the load has stopped. */
+    /**
+     * Checks that a node's metrics show no queued requests and no bytes in flight. Called after the clients have
+     * stopped.
+     */
     public void idle(String node, Map<String, Long> metrics) {
         demand(node, metrics, 0, 0);
     }

@@ -27,7 +27,7 @@ final class PerNode<T> {
         return (T) values[place];
     }
 
-    /** Resets a node's value and returns the new one. */
+    /** Replaces the value stored for a node with a new initial value, and returns the new value. */
     T reset(NodeView node) {
         T fresh = initial.get();
         int place = place(node.key());

@@ -14,7 +14,10 @@ import io.muster.raft.Status;
 final class PreVoteGrant extends Checker {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    /** The state of a voter's current incarnation. */
+    /**
+     * What the checker has seen of one voter since the voter last started: its last contact with a leader, and which
+     * pre-vote requests it was allowed to grant.
+     */
     private static final class Voter {
         // Whether this voter was allowed to grant each recent pre-vote request, keyed by candidate and election round.
         // The network can deliver a request twice. The value is true if a grant was allowed at any of the deliveries.

@@ -34,13 +34,13 @@ public abstract class ReplicaNodeView implements NodeView {
     /** The writes that the replica has issued, and which of them are durable. */
     protected final Journal journal;
 
-    /** The status after the latest step. */
+    /** The replica's status after it handled its latest input. */
     protected Status status = NOT_STARTED;
 
-    /** The status before the latest step. */
+    /** The replica's status before it handled its latest input. */
     protected Status before = NOT_STARTED;
 
-    /** The input of the current or latest step. */
+    /** The input that the replica is handling or handled last, or null if it has not received one yet. */
     protected @Nullable Input given;
 
     /**

@@ -9,7 +9,10 @@ public final class SteadyProgress implements Invariant {
     private long since;
     private long amount;
 
-    /** Starts watching a progress counter at the given simulated time. */
+    /**
+     * Creates a check that a counter of the cluster's completed work keeps growing. {@code amount} is the counter's
+     * value at the simulated time {@code now}.
+     */
     public SteadyProgress(long now, long amount) {
         this.since = now;
         this.amount = amount;

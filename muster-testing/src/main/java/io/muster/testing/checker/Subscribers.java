@@ -32,12 +32,17 @@ final class Subscribers {
         }
     }
 
-    /** Returns all subscribers of this event. */
+    /**
+     * Returns all invariant checkers that override the callback for this event, regardless of any {@code Only} filter.
+     */
     Checker[] all() {
         return all;
     }
 
-    /** Returns the subscribers for one kind of event. */
+    /**
+     * Returns the invariant checkers to notify when the input, message or storage write of the event has the class
+     * {@code kind}.
+     */
     Checker[] of(Class<?> kind) {
         for (int i = 0; i < kinds.length; i++) {
             if (kinds[i] == kind) {

@@ -16,14 +16,14 @@ final class WriteHistory {
     record Attempt(int client, int key) {}
 
     /**
-     * The effect of an applied write.
+     * What a client's write did when it was applied to the key-value state.
      *
-     * @param index position of its entry
+     * @param index the log index of the write
      * @param client the issuing client, or -1 if there is none
      * @param key the key that was written
-     * @param serial number of the write
-     * @param sets false if it removed the key
-     * @param before serial that the key had before, 0 if it was absent
+     * @param serial the unique number of the write
+     * @param sets true if the write set the key, false if it removed the key
+     * @param before the number of the write that previously set the key, or 0 if the key was absent
      */
     record Effect(long index, int client, int key, long serial, boolean sets, long before) {}
 
@@ -66,7 +66,10 @@ final class WriteHistory {
         return newest;
     }
 
-    /** Returns the value of a key at an index: the serial of the write that set it, 0 if it was absent. */
+    /**
+     * Returns the value that a key has once the log is applied up to {@code index}, or 0 if the key is absent. The
+     * value is the unique number of the write that set it.
+     */
     long valueAt(int key, long index) {
         List<Effect> history = byKey.getOrDefault(key, List.of());
         for (int i = history.size() - 1; i >= 0; i--) {

@@ -30,16 +30,20 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         classes = List.copyOf(classes);
     }
 
-    /** Returns a selection of exactly the given bean classes. An empty list selects CDI bean discovery instead. */
+    /**
+     * Specifies that the simulated application consists of exactly the given bean classes. If the list is empty, the
+     * beans are found by CDI discovery instead.
+     */
     public static Beans named(List<Class<?>> classes) {
         return new Beans(classes.isEmpty(), classes);
     }
 
     /**
-     * Enables discovery and adds the beans that a test declares or requests, since tests rarely have a {@code
-     * beans.xml}.
+     * Returns the beans of a test's application: those that CDI discovers, the bean classes nested in the test class,
+     * and the classes of its bean parameters. The last two are added explicitly, because tests rarely have the {@code
+     * beans.xml} that discovery needs.
      *
-     * @param asked the annotation that marks bean parameters
+     * @param asked the annotation that marks a method parameter as a bean
      */
     public static Beans of(Class<?> test, Class<? extends Annotation> asked) {
         Set<Class<?>> seen = new LinkedHashSet<>();

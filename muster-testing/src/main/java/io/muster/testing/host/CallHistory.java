@@ -105,7 +105,10 @@ final class CallHistory {
         }
     }
 
-    /** Records the end of a read that saw the log up to a position. */
+    /**
+     * Records that a read has returned. The state that it saw includes the log entries up to the index {@code
+     * position}.
+     */
     void ended(Call call, long position) {
         call.returned = ++now;
         call.index = position;
@@ -164,7 +167,10 @@ final class CallHistory {
         return null;
     }
 
-    /** Checks real-time order: a call must see every entry that was returned before it began. */
+    /**
+     * Returns a description of two calls whose order in the log contradicts real time, or null if there are none. A
+     * call must not be ordered before another call that had already returned when it began.
+     */
     private @Nullable String orderViolation() {
         TreeMap<Long, Call> events = new TreeMap<>();
         for (Call call : calls) {

@@ -11,7 +11,7 @@ public final class ClusterMonitor {
     private final Map<String, ReplicaComparison> groups = new TreeMap<>();
     private final Map<String, CallHistory> histories = new TreeMap<>();
 
-    /** Creates an observer with no recorded calls. */
+    /** Creates a monitor for the replicas and client calls of one simulated cluster. */
     public ClusterMonitor() {}
 
     ReplicaComparison group(String name) {

@@ -44,12 +44,12 @@ final class ReplicaComparison {
     /**
      * The outcome of applying one command on one replica.
      *
-     * @param incarnation the replica and its incarnation
+     * @param incarnation a label that identifies the replica and distinguishes its restarts
      * @param call a description of the command
-     * @param command its bytes
-     * @param id id of the call
-     * @param result its encoded result
-     * @param digests fingerprints of all beans afterwards
+     * @param command the encoded command
+     * @param id the id of the command
+     * @param result the encoded result of the command
+     * @param digests a hash of each replicated bean's state after the command
      */
     @SuppressWarnings("ArrayRecordComponent") // The arrays are compared with Arrays.equals.
     record Step(
@@ -64,7 +64,10 @@ final class ReplicaComparison {
         this.name = name;
     }
 
-    /** Returns the first violation, or null. */
+    /**
+     * Returns the exception that describes the first difference found between the replicas, or null if they have agreed
+     * so far.
+     */
     @Nullable
     InvariantViolation found() {
         return found;

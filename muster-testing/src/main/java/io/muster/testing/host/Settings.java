@@ -72,7 +72,10 @@ public final class Settings implements AutoCloseable {
         return config;
     }
 
-    /** Reads all configuration files. Test resources come first on the class path and take precedence. */
+    /**
+     * Returns the merged properties of all MicroProfile Config files on the class path. The first file that sets a
+     * property wins, so test resources take precedence.
+     */
     private static Map<String, String> files(ClassLoader loader) {
         Map<String, String> values = new TreeMap<>();
         try {

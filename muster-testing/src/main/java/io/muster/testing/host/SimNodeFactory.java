@@ -36,7 +36,10 @@ public final class SimNodeFactory implements NodeFactory {
         RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema);
     }
 
-    /** Runs {@code boot}, placing any node that this thread starts on the simulated machine. */
+    /**
+     * Runs {@code boot} and returns its result. Any node that the calling thread starts meanwhile is created by {@code
+     * machine}, so that it runs in the simulator.
+     */
     static <T> T on(Starter machine, Supplier<T> boot) {
         Starter outer = MACHINE.get();
         MACHINE.set(machine);

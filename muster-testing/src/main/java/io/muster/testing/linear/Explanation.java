@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes a linearizability violation with as few operations as possible. */
 final class Explanation {
-    /** Maximum number of distinct states recorded at the point of a violation. */
+    /**
+     * The maximum number of model states that are kept to explain a linearizability violation. The report lists the
+     * result that the offending operation should have returned in these states.
+     */
     static final int STATES_MAX = 8;
 
     private static final int PREFIX_SHOWN = 8;
@@ -21,7 +24,10 @@ final class Explanation {
     private final List<@Nullable String> expected;
     private final List<Operation> misfits;
 
-    /** Creates the explanation of a failed search, given all operations on the key except those that failed. */
+    /**
+     * Creates the explanation of why {@code search} found no linearizable order for the operations on a key. {@code
+     * all} holds those operations, except the ones that definitely had no effect.
+     */
     Explanation(String key, List<Operation> all, Search<?> search) {
         this.key = key;
         prefix = search.order();
@@ -51,7 +57,8 @@ final class Explanation {
     }
 
     /**
-     * Returns the violation, with its explanatory text.
+     * Returns the verdict that the history is not linearizable, with a text that lists the longest valid order and the
+     * operations that cannot follow it.
      *
      * @param culprits the failed operations that would make the history linearizable if they had taken effect; may be
      *     empty

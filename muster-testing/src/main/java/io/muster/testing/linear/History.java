@@ -26,7 +26,7 @@ import java.util.List;
  * @param operations all calls
  */
 public record History(List<Operation> operations) {
-    /** The maximum length of a line, in characters. */
+    /** The maximum number of characters in one line of a history that is parsed from text. */
     private static final int LINE_MAX = 64 << 20;
 
     /** Makes an immutable copy of {@code operations}. */
@@ -102,7 +102,7 @@ public record History(List<Operation> operations) {
         }
     }
 
-    /** Returns the text format. */
+    /** Returns this history as text, with one operation per line, in the format that {@code parse} reads. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

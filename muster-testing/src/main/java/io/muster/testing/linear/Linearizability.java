@@ -29,13 +29,16 @@ import org.jspecify.annotations.Nullable;
  * the thread's stack.
  */
 public final class Linearizability {
-    /** The default budget of model steps for one key. */
+    /**
+     * The default limit on the search effort for one key, counted in operations applied to the model. At the limit the
+     * check gives up and reports the history as undecided.
+     */
     public static final long STEPS_MAX = 20_000_000;
 
     private Linearizability() {}
 
     /**
-     * Checks a history with the default budget.
+     * Checks whether a history is linearizable, giving up after {@code STEPS_MAX} search steps for one key.
      *
      * @param model the sequential specification of one object
      * @param history the recorded calls
@@ -47,7 +50,7 @@ public final class Linearizability {
     }
 
     /**
-     * Checks a history.
+     * Checks whether a history is linearizable, with the given limit on the search.
      *
      * @param model the sequential specification of one object
      * @param history the recorded calls

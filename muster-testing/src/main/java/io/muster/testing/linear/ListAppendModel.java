@@ -70,7 +70,10 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
 
     private static final String MORE = "*";
 
-    /** The position of each element in the longest read, or null if no history is known. */
+    /**
+     * Maps each element to its position in the longest list that any read returned. Null if this model was not created
+     * for a particular history.
+     */
     private final @Nullable Map<String, Integer> positions;
 
     /**

@@ -46,7 +46,10 @@ public final class Models {
         return new ListAppendModel();
     }
 
-    /** Returns the exception for an unsupported verb. */
+    /**
+     * Returns the exception to throw when a model does not support an action. {@code verbs} lists the supported
+     * operation names for the message.
+     */
     static IllegalArgumentException unknown(Action action, String verbs) {
         return new IllegalArgumentException(
                 "'" + action + "' is not an operation of this model, which supports: " + verbs);

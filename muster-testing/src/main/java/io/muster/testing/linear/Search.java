@@ -33,12 +33,14 @@ final class Search<S> {
         FOUND,
         /** No linearization exists. */
         NONE,
-        /** The budget ran out. */
+        /** The search reached its step limit before it could decide whether the history is linearizable. */
         GAVE_UP
     }
 
     /**
-     * A model state between two completed operations, and the operation of unknown outcome that produced it, if any.
+     * One possible model state at a point in the search. There can be several, because operations of unknown outcome
+     * may or may not have taken effect. If {@code parent} is not null, this state results from applying the operation
+     * numbered {@code unknown} to the parent's state.
      */
     private record Branch<S>(
             S state, Chosen chosen, @Nullable Branch<S> parent, int unknown) {}
@@ -89,15 +91,18 @@ final class Search<S> {
 
     private int common;
     /**
-     * The furthest position in the history that the search has reached, as the number of the return event of an
-     * operation that could not be ordered. The field {@code frontStates} holds the model states that were possible at
-     * that position.
+     * How far into the history the search has got before it had to backtrack. The value is the event number at which an
+     * operation returned that could not be ordered. {@code frontStates} holds the model states that were possible at
+     * that point.
      */
     private int front = -1;
 
     private final List<S> frontStates = new ArrayList<>();
 
-    /** Prepares a search of at most {@code stepsMax} steps over the operations of one key, none of which failed. */
+    /**
+     * Prepares a search for a linearizable order of the operations on one key. The search gives up after {@code
+     * stepsMax} steps. The list must not contain operations that definitely failed.
+     */
     Search(Model<S> model, List<Operation> operations, long stepsMax) {
         this.model = model;
         this.stepsMax = stepsMax;
@@ -210,7 +215,10 @@ final class Search<S> {
         return node.branch < node.branches.size();
     }
 
-    /** Records the furthest point reached before backtracking. */
+    /**
+     * Called before the search backtracks at the given event of the history. If no attempt has got further, saves the
+     * operations ordered so far and the model states, so that a violation can be explained.
+     */
     private void note(int event) {
         if (event < front) {
             return;

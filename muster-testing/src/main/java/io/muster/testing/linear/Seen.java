@@ -33,7 +33,11 @@ final class Seen<S> {
         return compared;
     }
 
-    /** Adds a search state to the cache. Returns false if a cached state already covers it. */
+    /**
+     * Records a search state as visited, and returns whether it still needs to be explored. It does not if the search
+     * has already reached the same model state with the same completed operations, using only a subset of the
+     * unknown-outcome operations in {@code chosen}.
+     */
     boolean add(long high, long low, S state, Chosen chosen) {
         Where<S> where = new Where<>(high, low, state);
         List<Chosen> known = configurations.get(where);

@@ -48,7 +48,10 @@ final class Timeline {
         }
     }
 
-    /** Returns the first event, or the sentinel if the list is empty. */
+    /**
+     * Returns the number of the earliest call or return event whose operation the search has not ordered yet. If none
+     * is left, returns the list's sentinel {@code head}.
+     */
     int first() {
         return next[head];
     }

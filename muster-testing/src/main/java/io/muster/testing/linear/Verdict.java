@@ -9,18 +9,18 @@ public sealed interface Verdict {
      *
      * @param operations number of operations checked, excluding failed ones
      * @param unknown how many of them have an unknown outcome
-     * @param keys number of objects
-     * @param steps number of model steps taken
+     * @param keys the number of distinct keys in the history
+     * @param steps how many times the search applied an operation to the model
      */
     record Linearizable(int operations, int unknown, int keys, long steps) implements Verdict {}
 
     /**
      * The history of one key is not linearizable.
      *
-     * @param key the object
+     * @param key the key whose operations have no valid order
      * @param prefix the longest linearizable prefix, in linearization order
-     * @param misfits the operations whose results prevent them from coming next, starting with the one that returned
-     *     first; operations called after its return are irrelevant
+     * @param misfits the operations that cannot follow {@code prefix} because of the results they returned; the list
+     *     starts with the one that returned first, and omits operations that began after that
      * @param explanation a description of the violation
      */
     record Violation(String key, List<Operation> prefix, List<Operation> misfits, String explanation)
@@ -33,13 +33,13 @@ public sealed interface Verdict {
     }
 
     /**
-     * The search exceeded its budget, which counts as a failure. Fewer operations per key, unique values and fewer
-     * unknown outcomes make a history easier to check.
+     * The check reached its step limit without deciding whether the history is linearizable, which counts as a failure.
+     * Fewer operations per key, unique values and fewer unknown outcomes make a history easier to check.
      *
-     * @param key the object
-     * @param operations number of operations on it
+     * @param key the key whose operations could not be decided
+     * @param operations the number of operations on that key
      * @param unknown how many of them have an unknown outcome
-     * @param steps number of model steps taken
+     * @param steps how many times the search applied an operation to the model
      */
     record Undecided(String key, int operations, int unknown, long steps) implements Verdict {}
 

@@ -61,7 +61,10 @@ public final class Caller {
             this.timeout = timeout;
         }
 
-        /** Sends this write to a node and returns it. A retry uses the same command id. */
+        /**
+         * Sends this write to a node, and returns this object without waiting for the reply. Calling the method again
+         * retries the write under the same command id.
+         */
         public Write send(SimNode node) {
             node.call(running -> {
                 Group group = running.group(MusterNode.DEFAULT_GROUP);

@@ -38,7 +38,10 @@ record ReadLevel(Consistency consistency, long maxMicros) {
                 : ReadOptions.of(consistency, timeout);
     }
 
-    /** Returns the maximum staleness of a bounded read, allowing for clock drift. */
+    /**
+     * Returns the greatest age, in microseconds, that the result of a bounded-staleness read may have. This is the
+     * requested bound plus an allowance for slow clocks.
+     */
     long oldestMicros() {
         return maxMicros * SLOW_CLOCK_PERCENT / 100;
     }

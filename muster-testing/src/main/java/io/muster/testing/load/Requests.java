@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class Requests {
     private Requests() {}
 
-    /** Records the start of a write. */
+    /**
+     * Records in the linearizability history that the client numbered {@code process} has started a write. The write
+     * sets the key to {@code serial} if {@code sets} is true, and otherwise deletes the key.
+     */
     static Recorder.Call begin(Recorder recorder, int process, boolean sets, int key, long serial) {
         String name = Integer.toString(key);
         return sets
@@ -15,7 +18,10 @@ final class Requests {
                 : recorder.call(process, "get-and-delete", name);
     }
 
-    /** Records the result of a call, where 0 means that the key was absent. */
+    /**
+     * Records in the linearizability history that a call succeeded and returned {@code value}. A value of 0 means that
+     * the key was absent. Does nothing if {@code call} is null.
+     */
     static void succeeded(Recorder.@Nullable Call call, long value) {
         if (call != null) {
             call.ok(value == 0 ? null : Long.toString(value));

@@ -55,7 +55,10 @@ final class SimClient {
         private final byte[] command;
         private final ReadLevel level;
         private final long demanded;
-        /** The call's record in the history, or null for a read that is not linearizable. */
+        /**
+         * The entry for this call in the history that is checked for linearizability. Null for a read at a weaker
+         * consistency level, which that check leaves out.
+         */
         private final Recorder.@Nullable Call recorded;
 
         private @Nullable CommandId id;
@@ -147,7 +150,10 @@ final class SimClient {
         return world.groups().get(group).name();
     }
 
-    /** Returns the key to record in the history, which is unique across groups. */
+    /**
+     * Converts a data key of this client's Raft group to the key used in the linearizability history. All groups share
+     * that history, so each group gets its own range of keys.
+     */
     private int recordedKey(int key) {
         return KEYS_A_GROUP * group + key;
     }
@@ -234,7 +240,10 @@ final class SimClient {
         });
     }
 
-    /** Tries again later, unless the call has ended or another attempt is under way by then. */
+    /**
+     * Retries a call on a random node after {@code micros}, unless the call has ended or was already retried by then.
+     * Gives up instead on a write that has no command id and may have taken effect, because it could be applied twice.
+     */
     private void retryAfter(Call call, long micros) {
         int attempt = call.attempts;
         world.scheduler().after(micros, () -> {

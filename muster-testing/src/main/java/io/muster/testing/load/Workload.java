@@ -47,7 +47,7 @@ public final class Workload {
      */
     public record Mix(
             int clients, int keys, int readPercent, int padding, long pauseMicros, boolean allLevels, long idleMicros) {
-        /** Returns a random mix. */
+        /** Returns random workload parameters, such as the numbers of clients and keys and the percentage of reads. */
         static Mix draw(SplittableRandom random) {
             return new Mix(
                     1 + random.nextInt(8),
@@ -99,13 +99,19 @@ public final class Workload {
         suspended = true;
     }
 
-    /** Resumes the load and disables idle periods. */
+    /**
+     * Makes the simulated clients send requests continuously from now on. This ends any suspension and turns off their
+     * periodic idle phases.
+     */
     public void steady() {
         pauses = false;
         suspended = false;
     }
 
-    /** Returns how many microseconds clients must wait before their next call, or 0 outside an idle period. */
+    /**
+     * Returns how many microseconds the simulated clients must wait before their next call, or 0 if they may call now.
+     * They wait while the load is suspended, and during the periodic pauses that let the Raft groups become idle.
+     */
     long idle(long now) {
         if (suspended) {
             return BUSY_MICROS;

@@ -58,7 +58,8 @@ public final class Churn {
     }
 
     /**
-     * Advances time and performs the planned changes.
+     * Runs the simulation until {@code end}, requesting each planned membership change or leadership transfer when it
+     * is due.
      *
      * @param end when to stop, in simulated microseconds
      */
@@ -108,7 +109,7 @@ public final class Churn {
         }
     }
 
-    /** Crashes and wipes a removed node, so that it restarts as a new one. */
+    /** Crashes a node that was removed from the cluster and erases its data, so that it restarts as a new node. */
     private void renew(SimNode removed) {
         world.counts().add("churn: nodes replaced");
         removed.crash(SimDisk.Loss.ALL);
@@ -147,11 +148,12 @@ public final class Churn {
     }
 
     /**
-     * Makes all nodes voters again after the faults have ended.
+     * Promotes nodes until all are voters again. Called after fault injection has ended.
      *
      * @param healthyNodes the nodes that were restored after the faults
-     * @param suspend stops the load, if promotion does not succeed under load
-     * @throws InvariantViolation if no leader is elected within ten election timeouts (L1), or promotion fails (L8)
+     * @param suspend stops the client load; run only if the nodes cannot catch up under load
+     * @throws InvariantViolation if no leader is elected within ten election timeouts (invariant L1), or a node cannot
+     *     be promoted (invariant L8)
      */
     public void settle(List<SimNode> healthyNodes, Runnable suspend) {
         long ledBy = world.scheduler().now() + 10 * world.options().electionMicros();

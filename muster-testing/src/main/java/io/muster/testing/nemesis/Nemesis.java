@@ -8,10 +8,10 @@ import java.util.SplittableRandom;
 
 /** One kind of simulated fault. It injects the fault on request and later removes a temporary fault on its own. */
 public interface Nemesis {
-    /** Returns the name under which this fault is counted. */
+    /** Returns the name of this kind of fault, as shown in the simulation's statistics and reports. */
     String name();
 
-    /** Returns an optional action to run before the nodes start. */
+    /** Returns the setup that this fault needs before the simulated nodes start, or empty if it needs none. */
     default Optional<Runnable> preparation(SimWorld world, SplittableRandom random) {
         return Optional.empty();
     }

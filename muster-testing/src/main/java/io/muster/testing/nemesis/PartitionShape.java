@@ -22,11 +22,11 @@ enum PartitionShape {
 
     /** Which directions of the links are cut. */
     enum Ways {
-        /** Both directions. */
+        /** Each affected link is cut in both directions. */
         BOTH,
-        /** Cuts the traffic from the chosen node or its side. */
+        /** A one-way partition that drops the traffic from the targeted node, or from its side of the partition. */
         OUT,
-        /** Cuts the traffic to the chosen node or its side. */
+        /** A one-way partition that drops the traffic to the targeted node, or to its side of the partition. */
         IN
     }
 
@@ -36,7 +36,7 @@ enum PartitionShape {
         this.label = label;
     }
 
-    /** Returns the name under which this shape is counted. */
+    /** Returns the name under which the simulation's statistics count partitions of this shape. */
     String label() {
         return label;
     }
@@ -90,7 +90,10 @@ enum PartitionShape {
         };
     }
 
-    /** Assigns each node to side 0 or 1 so that neither side is empty, not counting a bridge node. */
+    /**
+     * Randomly assigns each node to side 0 or 1 of a partition, leaving neither side empty. In a {@code BRIDGE}
+     * partition, {@code victim} stays connected to both sides and counts for neither.
+     */
     private int[] sides(int size, int victim, int other, SplittableRandom random) {
         int[] side = new int[size];
         for (int i = 0; i < size; i++) {

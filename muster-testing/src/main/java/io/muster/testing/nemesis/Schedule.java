@@ -35,12 +35,19 @@ public final class Schedule {
         return new Schedule(new TreeSet<>(numbers));
     }
 
-    /** Allocates the next fault number, starting at 1. */
+    /**
+     * Returns a new number for a planned fault, counting from 1. A rerun uses these numbers to select which faults to
+     * inject.
+     */
     public int next() {
         return ++numbers;
     }
 
-    /** Injects a fault if it is enabled, and returns whether it did. */
+    /**
+     * Injects the planned fault with the given number by running {@code harm}, records it and returns true. Returns
+     * false without running it if this schedule omits the fault, as a rerun does to find the faults that cause a
+     * failure.
+     */
     public boolean fire(SimWorld world, int number, String kind, Runnable harm) {
         if (kept != null && !kept.contains(number)) {
             return false;
@@ -65,8 +72,8 @@ public final class Schedule {
     }
 
     /**
-     * Returns whether this run includes the fault with the given number, and if so records it as injected. The caller
-     * must then inject the fault itself.
+     * Returns whether the planned fault with the given number is enabled, and if so records it as injected. The caller
+     * must then inject it. A rerun disables some faults to find those that cause a failure.
      */
     public boolean admits(SimWorld world, int number, String what) {
         return fire(world, number, what, () -> {});

@@ -18,10 +18,16 @@ public final class Swarm {
     private static final long POLL_MICROS = 20_000;
     /** The delay before a failed node start is retried. */
     private static final long REFUSED_MICROS = 500_000;
-    /** Maximum length of the fault phase, which {@link #heal} may end earlier. */
+    /**
+     * The maximum simulated time during which faults are injected, in microseconds. {@link #heal} may end the injection
+     * earlier.
+     */
     public static final long LONGEST_MICROS = 20_000_000;
 
-    /** A planned fault. */
+    /**
+     * A fault that {@code nemesis} will inject at the simulated {@code time}. Each fault has its own random source, so
+     * leaving one out of a rerun does not change the others.
+     */
     private record PlannedFault(long time, Nemesis nemesis, SplittableRandom random) {}
 
     /** The restart schedule of a node that is down. */
@@ -233,9 +239,10 @@ public final class Swarm {
     }
 
     /**
-     * Stops or isolates a random minority, once all nodes are voters again and have caught up.
+     * Stops or isolates a random minority of the nodes, possibly none, for the rest of the simulation. Call this only
+     * after all nodes have become voters again and caught up.
      *
-     * @return the nodes that must work from now on
+     * @return the remaining nodes, which must keep the cluster available
      */
     public List<SimNode> leaveSome() {
         int size = healthyNodes.size();
@@ -264,7 +271,10 @@ public final class Swarm {
         }
     }
 
-    /** Returns the fault kinds of this seed. */
+    /**
+     * Returns the names of the fault kinds chosen for this simulation, and the maximum delay before a crashed node
+     * restarts.
+     */
     @Override
     public String toString() {
         return chosen.stream().map(Nemesis::name).toList() + " restart within " + restartMax / 1_000 + " ms";

@@ -38,11 +38,11 @@ public final class Tenants {
      */
     private record PlannedFault(long time, int number, SplittableRandom random) {}
 
-    /** A state machine that lists all written values. */
+    /** A test state machine that appends each written value to a list and replies with the whole list. */
     public static final class Ledger implements StateMachine<Long, List<Long>> {
         private final List<Long> values = new ArrayList<>();
 
-        /** Creates an empty ledger. */
+        /** Creates a state machine whose list of written values is empty. */
         public Ledger() {}
 
         @Override
@@ -52,7 +52,10 @@ public final class Tenants {
         }
     }
 
-    /** The expected state of the group with one name. */
+    /**
+     * What the test expects of the Raft group with a given name: whether it may exist, and which values it must or must
+     * not hold. The name is reused when the group is deleted and created again.
+     */
     private static final class Tenant {
         private final String name;
         /**
@@ -60,7 +63,10 @@ public final class Tenants {
          * numbers. If a new group of the same name holds this value or a lower one, data has survived the deletion.
          */
         private long deletedUpTo;
-        /** Whether a group with this name may exist. */
+        /**
+         * Whether the cluster might currently have a Raft group with this name. While this is false, a successful
+         * response from such a group fails the simulation.
+         */
         private boolean exists;
         /**
          * Whether a request to delete the group was sent but has not been confirmed. The deletion may still take effect
@@ -94,14 +100,16 @@ public final class Tenants {
     }
 
     /**
-     * Returns the state machine factories for groups created at run time, by kind. The only kind uses a {@link Ledger}.
+     * Returns the state machine factories for Raft groups created at run time, keyed by the name of the group type. The
+     * map has one entry, whose state machine is a {@link Ledger}.
      */
     public static Map<String, Supplier<CommandHandler>> kinds() {
         return Map.of(KIND, () -> new RuntimeFactory().typed(new Ledger()));
     }
 
     /**
-     * Advances time and performs the planned calls.
+     * Runs the simulation until {@code end}, sending each planned request to create, write to or delete a Raft group
+     * when it is due.
      *
      * @param end when to stop, in simulated microseconds
      */

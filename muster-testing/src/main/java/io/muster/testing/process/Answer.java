@@ -40,10 +40,11 @@ public record Answer(int code, String body) {
     }
 
     /**
-     * Classifies the response by Muster's HTTP contract. 2xx succeeded, 503 with outcome DEFINITE had no effect, and
-     * 504 with outcome UNKNOWN may have taken effect. Other 4xx responses are the service's own.
+     * Returns what this response says about the request's outcome. A 2xx status means success, and a 4xx status means
+     * that the application declined the request. The request had no effect if it was not sent, or got a 503 with
+     * outcome DEFINITE. It may have taken effect if its response was lost, or was a 504 with outcome UNKNOWN.
      *
-     * @return the verdict; {@link Verdict#UNEXPECTED} for any response outside the contract
+     * @return the outcome, or {@link Verdict#UNEXPECTED} for any other response
      */
     public Verdict verdict() {
         String outcome = field("outcome");

@@ -23,7 +23,10 @@ public final class Await {
         until(() -> what, patience, condition);
     }
 
-    /** Waits for a condition, building its description only on a timeout. */
+    /**
+     * Polls a condition until it holds, and throws {@code AssertionError} if it does not hold within {@code patience}.
+     * {@code what} describes the condition and is evaluated only for the error message.
+     */
     static void until(Supplier<String> what, Duration patience, BooleanSupplier condition) {
         long end = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {

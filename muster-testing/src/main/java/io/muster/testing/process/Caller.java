@@ -66,10 +66,10 @@ public final class Caller {
     }
 
     /**
-     * Sends a write once.
+     * Sends a write request to this client's current node, without retrying on failure.
      *
-     * @param request sends the request with the client of the caller's node
-     * @return the answer; ok counts as an acknowledged write
+     * @param request a function that sends the request through the given HTTP client
+     * @return the response; a 2xx response is counted as an acknowledged write
      */
     public Answer write(Function<NodeClient, Answer> request) {
         Answer answer = read(request);
@@ -80,10 +80,10 @@ public final class Caller {
     }
 
     /**
-     * Sends a read once.
+     * Sends a read request to this client's current node, without retrying on failure.
      *
-     * @param request sends the request with the client of the caller's node
-     * @return the answer
+     * @param request a function that sends the request through the given HTTP client
+     * @return the response
      */
     public Answer read(Function<NodeClient, Answer> request) {
         NodeProcess node = nodes.get(at);
@@ -102,10 +102,10 @@ public final class Caller {
     }
 
     /**
-     * Sends a read once, to a node other than the caller's.
+     * Sends a read request to a node other than the one that this client normally uses, without retrying on failure.
      *
-     * @param request sends the request with the client of the other node
-     * @return the answer
+     * @param request a function that sends the request through the given HTTP client
+     * @return the response
      */
     public Answer readElsewhere(Function<NodeClient, Answer> request) {
         int home = at;
@@ -116,12 +116,12 @@ public final class Caller {
     }
 
     /**
-     * Retries a write, on the next node each time, until its outcome is known. Use this only for requests that are safe
-     * to repeat, such as those with an idempotency key.
+     * Sends a write, and retries it on the next node for as long as it fails without effect or has an unknown outcome.
+     * Use this only for requests that are safe to repeat, such as those with an idempotency key.
      *
      * @param request the request to repeat
-     * @return an answer that is neither UNKNOWN nor DEFINITE
-     * @throws AssertionError if there is none within a minute after the run has ended
+     * @return the first response that is a success, a rejection by the application, or unexpected
+     * @throws AssertionError if no such response arrives within a minute after the load has ended
      */
     public Answer insist(Function<NodeClient, Answer> request) {
         long deadline = Long.MAX_VALUE;

@@ -15,7 +15,10 @@ import java.util.List;
  * @param workloads the workloads, some of which record a history
  */
 record Histories(String run, Path output, List<Workload> workloads) {
-    /** Writes the current histories, replacing earlier versions, and returns the files. */
+    /**
+     * Writes the operations that each workload has recorded so far to a file of its own, and returns the files.
+     * Existing files are overwritten.
+     */
     List<Path> write() {
         List<Path> files = new ArrayList<>();
         for (Workload workload : workloads) {

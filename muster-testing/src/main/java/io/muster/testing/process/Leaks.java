@@ -36,12 +36,18 @@ final class Leaks {
         isSupported = before.size() == nodes.size();
     }
 
-    /** Returns whether the operating system reports resource counts. */
+    /**
+     * Returns whether leaks can be detected, which requires the operating system to report the threads and file
+     * descriptors of every node.
+     */
     boolean isSupported() {
         return isSupported;
     }
 
-    /** Waits until each node's thread and descriptor counts are back near their baseline, and fails on a timeout. */
+    /**
+     * Waits until each node's numbers of threads and file descriptors are close to what they were before the load
+     * started. Fails the test if that does not happen in time.
+     */
     void demandNone() {
         before.forEach((node, first) -> {
             ResourceUsage most = first.plus(MORE);

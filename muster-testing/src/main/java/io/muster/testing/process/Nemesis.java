@@ -13,10 +13,10 @@ public interface Nemesis {
     String kind();
 
     /**
-     * Injects the fault once.
+     * Injects the fault once, verifies that it took effect, and removes it again.
      *
-     * @param scene the cluster and its callers
-     * @return the result
+     * @param scene the cluster under test and the progress of its clients
+     * @return a description of the fault if it occurred, or the reason why it was skipped
      * @throws AssertionError if the fault could not be verified, or the cluster violated a guarantee during it
      */
     Strike strike(Scene scene);

@@ -42,10 +42,11 @@ public final class NodeClient {
     }
 
     /**
-     * Returns a client that sends the {@code Muster-Session} header of its last response with each request.
+     * Returns a client that remembers the {@code Muster-Session} header of each response and sends it with the next
+     * request.
      *
-     * @param kept holds the last session, initially empty; share it among the clients for all nodes that one caller
-     *     uses
+     * @param kept holds the latest header value, initially empty; pass the same reference to the clients of several
+     *     nodes to keep one session across them
      * @return a client
      */
     public NodeClient in(AtomicReference<String> kept) {

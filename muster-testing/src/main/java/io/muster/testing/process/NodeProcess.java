@@ -280,15 +280,18 @@ public final class NodeProcess {
         return http().within(SHORT_PATIENCE).get("/muster/status");
     }
 
-    /** Returns the process's resource counts, or empty if they are unavailable. */
+    /**
+     * Returns how many threads and file descriptors the process holds, or empty if it is not running or the operating
+     * system does not report them.
+     */
     Optional<ResourceUsage> resourceUsage() {
         return alive() ? ResourceUsage.of(process().pid(), httpPort) : Optional.empty();
     }
 
     /**
-     * Returns the output of the current incarnation.
+     * Returns what the process has printed since it was last started.
      *
-     * @return text since the last start, its last 64 KiB if it is longer; {@link #firstLine(String)} searches all
+     * @return at most the last 64 KiB of that output; use {@link #firstLine(String)} to search all of it
      */
     public String printed() {
         return tail(outputBefore);
@@ -308,27 +311,31 @@ public final class NodeProcess {
     }
 
     /**
-     * Searches the whole output of the current incarnation.
+     * Returns the first line containing {@code text} that the process has printed since it was last started.
      *
-     * @param text a part of one line
-     * @return the first line with it, empty if there is none yet
+     * @param text the text to look for, which must lie within one line
+     * @return the line, or empty if there is none yet
      */
     public Optional<String> firstLine(String text) {
         return firstLine(text, outputBefore);
     }
 
     /**
-     * Searches the whole output after a position.
+     * Returns the first line containing {@code text} that the node has printed after the given position in its output
+     * file.
      *
-     * @param text a part of one line
+     * @param text the text to look for, which must lie within one line
      * @param since a position returned by {@link #printedBytes()}
-     * @return the first line with it, empty if there is none yet
+     * @return the line, or empty if there is none yet
      */
     public Optional<String> firstLine(String text, long since) {
         return lines(line -> line.contains(text), since, 1).stream().findFirst();
     }
 
-    /** Returns the first matching output lines of any incarnation. */
+    /**
+     * Returns the first {@code LINES_MAX} lines of the node's output that match the pattern, including output from
+     * before any restart.
+     */
     List<String> printedLines(Pattern pattern) {
         return lines(pattern.asPredicate(), 0, LINES_MAX);
     }

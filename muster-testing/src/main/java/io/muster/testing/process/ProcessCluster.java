@@ -102,7 +102,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the first nodes of a cluster without proxies. The others join it at {@link NodeProcess#start}.
+     * Creates a cluster and starts only its first {@code founders} nodes. Each other node joins when the test calls
+     * {@link NodeProcess#start} on it. The nodes connect directly, without fault-injecting proxies.
      *
      * @param size the number of nodes, 1 to 9
      * @param founders how many of them bootstrap the cluster

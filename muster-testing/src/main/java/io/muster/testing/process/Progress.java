@@ -12,7 +12,7 @@ public final class Progress {
     private static final int UNEXPECTED_KEPT = 20;
 
     private final Map<Verdict, Long> outcomes = new EnumMap<>(Verdict.class);
-    /** Responses outside the contract, with the first node that returned each. */
+    /** The responses that the service's HTTP API is not allowed to give, each mapped to the first node that gave it. */
     private final SequencedMap<String, String> unexpected = new LinkedHashMap<>();
 
     private long acknowledged;
@@ -88,9 +88,9 @@ public final class Progress {
     }
 
     /**
-     * Returns the number of responses with a verdict.
+     * Returns how many responses so far had the given outcome.
      *
-     * @param verdict the verdict
+     * @param verdict the outcome to count, such as success or definite failure
      * @return the count so far
      */
     public synchronized long count(Verdict verdict) {

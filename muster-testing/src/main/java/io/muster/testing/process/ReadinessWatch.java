@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ReadinessWatch {
     /**
-     * The minimum time between two readiness checks of a node, equal to the usual election timeout. If a service's
-     * reads time out sooner, this interval keeps several checks from falling within one election.
+     * The minimum time between two tests of whether a node that reports ready can serve a read. It equals the usual
+     * election timeout. Without it, reads with a short timeout could fail several times during a single election.
      */
     static final Duration PACE = Duration.ofSeconds(3);
 
@@ -27,10 +27,11 @@ final class ReadinessWatch {
     private final Progress progress;
 
     /**
-     * Creates a watch that runs until the callers stop.
+     * Creates a check that nodes which report ready can really serve linearizable reads. The check runs until the
+     * test's clients stop.
      *
      * @param readPath the HTTP path of a linearizable read
-     * @param pace the minimum interval between probes
+     * @param pace the minimum time between two checks of a node
      */
     ReadinessWatch(String readPath, Duration pace, Progress progress) {
         this.readPath = readPath;
@@ -38,7 +39,10 @@ final class ReadinessWatch {
         this.progress = progress;
     }
 
-    /** Checks the readiness of one node repeatedly, blocking until the run ends. */
+    /**
+     * Keeps sending linearizable reads to a node whenever it reports ready, and blocks until the test's clients stop.
+     * Fails if the node stays ready while it refuses several reads in a row for lack of a quorum.
+     */
     void watch(NodeProcess node) {
         int refusals = 0;
         while (progress.running()) {

@@ -21,7 +21,10 @@ public record Report(
         Map<String, Integer> faults,
         Map<String, Integer> skipped,
         Duration longestGap) {
-    /** Returns the summary as one line. */
+    /**
+     * Returns a one-line summary of the test run: its duration, the responses by outcome, the injected faults and the
+     * longest write outage.
+     */
     @Override
     public String toString() {
         long ok = outcomes.getOrDefault(Verdict.OK, 0L);

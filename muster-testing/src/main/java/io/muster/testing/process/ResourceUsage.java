@@ -25,7 +25,8 @@ record ResourceUsage(int threads, int descriptors) {
     private static final String ESTABLISHED = "01";
 
     /**
-     * Counts the resources of a process with the given HTTP port. Empty if it has exited or the system is not Linux.
+     * Counts the threads and file descriptors of a process, excluding open client connections to its HTTP {@code port}.
+     * Returns empty if the process has exited or the system is not Linux.
      */
     static Optional<ResourceUsage> of(long pid, int port) {
         Path process = Path.of("/proc", Long.toString(pid));

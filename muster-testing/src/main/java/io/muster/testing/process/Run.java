@@ -62,16 +62,19 @@ public final class Run implements AutoCloseable {
     private boolean kept;
 
     /**
-     * The intensity of the load.
+     * The settings for the client load that a test puts on the cluster.
      *
-     * @param callers number of callers; the last two use any node that responds, and each of the others uses one node.
-     *     With workloads times nodes plus two callers, each workload has a caller on each node
-     * @param pause the time that each caller waits between two steps
+     * @param callers the number of clients; the last two use any node that responds, and each of the others keeps to
+     *     one node. With {@code workloads * nodes + 2} clients, each workload has a client on each node
+     * @param pause the time that each client waits between two operations
      * @param patience the response timeout
-     * @param seed seed of the random choices of the faults
+     * @param seed the seed for the random choices made when faults are injected
      */
     public record Load(int callers, Duration pause, Duration patience, long seed) {
-        /** The default load: eight callers, a pause of 10 ms and a timeout of 2 s. */
+        /**
+         * The default load: eight clients, each of which pauses 10 ms between operations and waits up to 2 s for a
+         * response.
+         */
         public static final Load USUAL = new Load(8, Duration.ofMillis(10), Duration.ofSeconds(2), 1);
     }
 
@@ -165,19 +168,19 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * Returns the response counters.
+     * Returns the counts of the responses that the test's clients have received.
      *
-     * @return live counters
+     * @return counters that keep changing while the test runs
      */
     public Progress progress() {
         return progress;
     }
 
     /**
-     * Injects one fault.
+     * Waits for some client writes to succeed, and then tries to inject one fault into the cluster.
      *
-     * @param nemesis the fault
-     * @return the result
+     * @param nemesis the fault to inject
+     * @return a description of the fault if it occurred, or the reason why it was skipped
      */
     public Strike strike(Nemesis nemesis) {
         try {
@@ -234,7 +237,8 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * Stops the callers, waits for a healthy cluster and checks everything.
+     * Stops the clients, waits until all nodes are ready, and runs the final checks. They cover the responses, the
+     * nodes' output, each workload's data, the equality of the replicas, and thread or file descriptor leaks.
      *
      * @return the summary of the run
      * @throws AssertionError if a check fails
@@ -282,7 +286,7 @@ public final class Run implements AutoCloseable {
         }
     }
 
-    /** Stops the callers and saves their histories without running any check. */
+    /** Stops the test's clients and saves their recorded operations to files, without checking the results. */
     @Override
     public void close() {
         stop();

@@ -4,12 +4,15 @@ package io.muster.testing.process;
 public enum Verdict {
     /** The request took effect once. */
     OK,
-    /** The service rejected the request by its own rules. The workload decides what that means. */
+    /**
+     * The application rejected the request with a 4xx status. Whether that is acceptable is up to the workload that
+     * sent it.
+     */
     DECLINED,
     /** The request had no effect and never will. */
     DEFINITE,
     /** The request may have taken effect, may do so later, or may never do so. */
     UNKNOWN,
-    /** The response is outside the HTTP contract, which fails the run. */
+    /** The response is not one that the service's HTTP API is allowed to give, so the test fails. */
     UNEXPECTED
 }

@@ -23,10 +23,10 @@ public interface Workload {
     default void prepare(ProcessCluster cluster) {}
 
     /**
-     * Performs one operation, or a few related ones. Every request must go through the caller, which counts the
-     * responses.
+     * Performs one operation of this workload, or a few related ones. Every request must be sent through {@code
+     * caller}, so that its response is counted.
      *
-     * @param caller the caller
+     * @param caller the test client that sends the requests
      */
     void step(Caller caller);
 
@@ -39,11 +39,13 @@ public interface Workload {
     void check(ProcessCluster cluster);
 
     /**
-     * Returns the path of any linearizable read, which the run uses to verify readiness. A ready node must not
-     * repeatedly refuse it for lack of a quorum. Do not provide one for services that are ready without a leader
-     * ({@code muster.health.readiness=member}), or whose read timeout is much shorter than an election timeout.
+     * Returns the HTTP path of a request that performs a linearizable read. The test sends this request to nodes that
+     * report ready, and fails if one repeatedly refuses it for lack of a quorum.
      *
-     * @return path and query of a GET, already encoded; empty, the default, if there is none
+     * <p>Keep the default if the service reports ready without a leader ({@code muster.health.readiness=member}), or if
+     * its read timeout is much shorter than an election timeout.
+     *
+     * @return the encoded path and query of a GET request, or an empty string (the default) to skip this check
      */
     default String readPath() {
         return "";

@@ -43,7 +43,7 @@ public final class Link {
     }
 
     /**
-     * Returns the sender and receiver.
+     * Returns the name of this link, which consists of the names of its sender and receiver.
      *
      * @return a name such as {@code n1->n2}
      */
@@ -157,8 +157,8 @@ public final class Link {
     }
 
     /**
-     * Stops listening until {@link #pass()}, so that the system refuses new connections in this direction. Open
-     * connections continue.
+     * Closes the proxy's listening socket until {@link #pass()} is called, so that new connections in this direction
+     * are refused. Open connections keep working.
      */
     public void refuse() {
         TcpProxy proxy = entrance;
@@ -267,19 +267,19 @@ public final class Link {
     }
 
     /**
-     * The counters of a link.
+     * The traffic and fault statistics for one direction between two endpoints.
      *
      * @param connections connections that are open now
      * @param passed bytes forwarded
      * @param waiting bytes received and not yet forwarded
-     * @param held bytes received while the link was holding
+     * @param held bytes received while a fault had suspended forwarding
      * @param vanished bytes discarded
      * @param resets connections that were reset by {@link #reset()}
      * @param cuts connections that were cut by {@link #cutAfter(long)}
      */
     public record Counts(int connections, long passed, long waiting, long held, long vanished, long resets, long cuts) {
         /**
-         * Returns the number of bytes that were held or discarded.
+         * Returns the number of bytes that injected faults have held back or discarded on this link.
          *
          * @return the sum of {@code held} and {@code vanished}
          */
@@ -289,7 +289,7 @@ public final class Link {
     }
 
     /**
-     * Returns the counters.
+     * Returns this link's statistics: open connections, bytes forwarded, held back or discarded, and connections reset.
      *
      * @return a consistent snapshot of all counters
      */

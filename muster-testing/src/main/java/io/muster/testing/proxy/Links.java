@@ -16,7 +16,7 @@ public final class Links implements AutoCloseable {
     private final Map<Pair, TcpProxy> proxies = new LinkedHashMap<>();
 
     /**
-     * Opens all proxies.
+     * Opens one fault-injecting TCP proxy for each ordered pair of nodes.
      *
      * @param ports the port on which each node listens
      */

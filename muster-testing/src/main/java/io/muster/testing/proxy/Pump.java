@@ -44,7 +44,10 @@ final class Pump {
     private long lineFreeAt = System.nanoTime();
     /** Whether the sender has closed its output. */
     private boolean ended;
-    /** Whether the receiver was sent an end of stream without the sender's knowledge. */
+    /**
+     * Whether an injected fault has ended the stream for the receiver while the sender's side of the connection stays
+     * open.
+     */
     private boolean halfClosed;
     /** Whether bytes were discarded, so that the stream has a gap. */
     private boolean torn;

@@ -78,7 +78,10 @@ public final class TcpProxy implements AutoCloseable {
         return back;
     }
 
-    /** Accepts connections again, and resets the hanging ones so that clients reconnect. */
+    /**
+     * Makes the proxy accept connections again. Connections that were opened during a fault and left unanswered are
+     * reset, so that their clients reconnect.
+     */
     void listen() {
         List<Socket> stale;
         synchronized (guard) {

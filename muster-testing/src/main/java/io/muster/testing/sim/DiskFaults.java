@@ -6,22 +6,24 @@ import org.jspecify.annotations.Nullable;
 public final class DiskFaults {
     /** The effect of a failed fsync on dirty pages. */
     public enum ForceFailure {
-        /** The pages are discarded, so reads return the old durable content. */
+        /**
+         * The failed fsync discards the unsynced pages from the page cache, so reads return the old durable content.
+         */
         PAGES_DROPPED,
         /**
          * The unsynced pages stay readable in the page cache but never reach the disk. Later fsyncs report success
          * without writing these pages.
          */
         PAGES_MARKED_CLEAN,
-        /** The pages are written despite the error. */
+        /** The fsync reports an error, but the unsynced pages reach the disk anyway. */
         PAGES_WRITTEN
     }
 
     /** Why a write ends before its last byte. */
     public enum WriteFailure {
-        /** The disk, or the quota, is full. */
+        /** The write fails because the disk is full or the quota is exhausted. */
         NO_SPACE,
-        /** The device fails. */
+        /** The write fails with an I/O error from the device. */
         IO_ERROR
     }
 
@@ -56,7 +58,8 @@ public final class DiskFaults {
     }
 
     /**
-     * Silently redirects the next segment write, leaving its intended position unchanged.
+     * Makes the next write to a log segment land at the wrong place without reporting an error. The bytes that it
+     * should have overwritten stay unchanged.
      *
      * @param file the file that receives the write, such as {@code log/0000000000000001.seg}
      * @param position the offset in that file, which must leave enough space for the write

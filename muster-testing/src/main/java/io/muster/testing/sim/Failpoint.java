@@ -11,15 +11,18 @@ import java.nio.ByteBuffer;
  * a node crashed there.
  */
 public enum Failpoint {
-    /** The identity file is created under a temporary name. */
+    /** The file {@code node.id}, which records the owner of the data directory, is created under a temporary name. */
     CREATE_IDENTITY,
-    /** A slot of the identity file is written. */
+    /** The file {@code node.id}, which records the owner of the data directory, is written. */
     WRITE_IDENTITY,
-    /** The identity file is fsynced. */
+    /** The file {@code node.id}, which records the owner of the data directory, is fsynced. */
     FORCE_IDENTITY,
-    /** The identity file is renamed to its final name. */
+    /**
+     * The file {@code node.id}, which records the owner of the data directory, is renamed from its temporary to its
+     * final name.
+     */
     RENAME_IDENTITY,
-    /** The identity file is read. */
+    /** The file {@code node.id}, which records the owner of the data directory, is read. */
     READ_IDENTITY,
     /** The node's metadata file is created under a temporary name. */
     CREATE_DIARY,
@@ -35,7 +38,7 @@ public enum Failpoint {
     CREATE_SEGMENT,
     /** The header of a new segment is written. */
     WRITE_HEADER,
-    /** A new segment is fsynced before it is renamed. */
+    /** A new log segment file is fsynced before it is renamed to its final name. */
     FORCE_SEGMENT,
     /** A segment is renamed to its final name. */
     RENAME_SEGMENT,
@@ -149,12 +152,12 @@ public enum Failpoint {
         return label;
     }
 
-    /** Returns the name of the counter of passes through this failpoint. */
+    /** Returns the name under which the simulation's statistics count how often nodes reach this failpoint. */
     public String hits() {
         return hits;
     }
 
-    /** Returns the name of the counter of crashes at this failpoint. */
+    /** Returns the name under which the simulation's statistics count the crashes injected at this failpoint. */
     public String crashes() {
         return crashes;
     }
@@ -250,7 +253,7 @@ public enum Failpoint {
         return bytes.remaining() >= Integer.BYTES && bytes.getInt(bytes.position()) == FOOTER;
     }
 
-    /** Returns the failpoint for a write to an existing file. */
+    /** Returns the crash injection point that a node passes before it writes to the given existing file. */
     static Failpoint overwriting(String file) {
         return !ofNode(file) && !snapshot(file) && unfinished(file) ? CLEAR_SEGMENT : writing(file);
     }

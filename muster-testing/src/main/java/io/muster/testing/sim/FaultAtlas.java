@@ -57,7 +57,10 @@ public final class FaultAtlas {
         return true;
     }
 
-    /** Returns whether a node that lost its data is not yet a caught-up voter again. */
+    /**
+     * Returns whether any node is still recovering from a simulated loss of its data. A node has recovered once it is a
+     * voter again and holds all committed entries.
+     */
     public boolean misses(List<SimNode> nodes) {
         lost.removeIf(index -> nodes.get(index).data().isBack());
         return !lost.isEmpty();

@@ -43,7 +43,10 @@ public final class Frames {
         return FrameCodec.decodeCall(ByteBuffer.wrap(frame), limits);
     }
 
-    /** Checks that a truncated frame is rejected. */
+    /**
+     * Fails the simulation if the given bytes, which are only the beginning of a frame, can be decoded as a complete
+     * frame.
+     */
     static void refuse(String node, byte[] bytes, boolean message) {
         if (readable(bytes, message)) {
             throw new InvariantViolation("F52", node + " accepted a truncated frame as complete");

@@ -25,7 +25,10 @@ final class PlannedCrash {
         loss = null;
     }
 
-    /** Counts a pass through a failpoint and returns whether the node must crash. */
+    /**
+     * Called when the node reaches a failpoint. Returns true if the node must crash now: this is the planned failpoint,
+     * and it has already been passed the planned number of times.
+     */
     boolean triggers(Failpoint at) {
         if (place != at || passesLeft-- > 0) {
             return false;
@@ -34,7 +37,10 @@ final class PlannedCrash {
         return true;
     }
 
-    /** Returns the effect of the current crash on unsynced writes: the planned effect, or else a random one. */
+    /**
+     * Returns what the crash that is happening now does to unsynced writes. If the test planned an effect, that effect
+     * is returned once; otherwise one is chosen at random.
+     */
     SimDisk.Loss loss() {
         SimDisk.Loss planned = loss;
         loss = null;

@@ -54,7 +54,10 @@ public final class SimData {
         });
     }
 
-    /** Returns the replicas of all static and dynamic groups that are not deleted. */
+    /**
+     * Returns this node's replicas of all Raft groups that have not been deleted, whether declared at startup or
+     * created at run time.
+     */
     private Stream<SimReplica> all() {
         return ever().filter(replica -> !replica.group().isDeleted());
     }

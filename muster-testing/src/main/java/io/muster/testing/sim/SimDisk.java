@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk implements LogDevice {
     /** The effect of a crash on operations that were not fsynced. */
     public enum Loss {
-        /** Nothing is lost, because only the process died. */
+        /** The crash loses no unsynced writes, because only the process died and the page cache survives. */
         NONE,
-        /** Each operation is kept, lost or torn. */
+        /** In the crash, each unsynced disk operation is randomly kept, lost or partly written. */
         RANDOM,
         /** All unsynced operations are lost. */
         ALL
@@ -70,7 +70,7 @@ public final class SimDisk implements LogDevice {
         this.passing = passing;
     }
 
-    /** Crashes the machine after the given number of further operations. */
+    /** Arranges for the simulated machine to crash after the given number of further disk operations. */
     public void crashAfter(long operations) {
         crashCountdown = operations;
     }
@@ -142,7 +142,7 @@ public final class SimDisk implements LogDevice {
         locked = false;
     }
 
-    /** Cancels all planned failures. */
+    /** Cancels the I/O errors and the crash that are planned for this disk, and ends any disk-full condition. */
     public void repair() {
         crashCountdown = -1;
         faults.clear();

@@ -17,7 +17,9 @@ final class SimFile {
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Pending(int position, byte[] bytes) {}
 
-    /** A durable write: its offset, its length and the number of its fsync. */
+    /**
+     * The offset and length of a durable write. {@code epoch} is the sequence number of the fsync that made it durable.
+     */
     record SyncedWrite(int position, int bytes, long epoch) {
         boolean overlaps(int from, int length) {
             return position < from + length && from < position + bytes;
@@ -106,7 +108,10 @@ final class SimFile {
         forcedSize = cache.length;
     }
 
-    /** Applies the effect of a failed fsync. */
+    /**
+     * Simulates a failed fsync. Depending on {@code kind}, the unsynced writes are discarded, become durable anyway, or
+     * stay in the cache without becoming durable.
+     */
     void failForce(DiskFaults.ForceFailure kind) {
         for (Pending each : pending) {
             int at = each.position;
@@ -147,7 +152,7 @@ final class SimFile {
         forcedSize = stored.length;
     }
 
-    /** Persists a random subset of a write's sectors. */
+    /** Simulates a write torn by a power loss: only a random subset of its sectors becomes durable. */
     private void tear(Pending write, SplittableRandom random) {
         int end = write.position + write.bytes.length;
         for (int from = write.position; from < end; from = (from / SECTOR + 1) * SECTOR) {

@@ -39,7 +39,7 @@ public final class SimNetwork {
         }
     }
 
-    /** Selects frames to drop in a scenario. */
+    /** A rule, supplied by a test, that decides which frames the simulated network drops. */
     @FunctionalInterface
     public interface Filter {
         /** Returns whether a frame between two nodes, given by index, is sent rather than dropped. */
@@ -88,7 +88,7 @@ public final class SimNetwork {
         }
     }
 
-    /** Attaches a node under the next index. */
+    /** Connects a node to the simulated network. Nodes are indexed from 0 in the order in which they join. */
     public void join(Station station) {
         stations.add(station);
     }
@@ -163,7 +163,7 @@ public final class SimNetwork {
         filters.add(filter);
     }
 
-    /** Removes all filters. */
+    /** Removes all frame-dropping rules that were added with {@code filter}. */
     public void clearFilters() {
         filters.clear();
     }

@@ -134,7 +134,7 @@ public final class SimNode {
     }
 
     /**
-     * Returns whether this node is running and leads the first group.
+     * Returns whether this node is running and leads Raft group 0, the first group of the simulation.
      *
      * @return true if the node considers itself the leader
      */
@@ -195,11 +195,11 @@ public final class SimNode {
     }
 
     /**
-     * Arms a crash at a failpoint.
+     * Arranges for the node to crash when it reaches a given point in its code.
      *
-     * @param place the failpoint
-     * @param passes number of passes before the crash
-     * @param loss the effect on unsynced writes
+     * @param place the point at which to crash
+     * @param passes how many times the node passes that point unharmed before it crashes
+     * @param loss what the crash does to unsynced writes
      */
     public void crashAt(Failpoint place, int passes, SimDisk.Loss loss) {
         plannedCrash.set(place, passes, loss);
@@ -227,7 +227,8 @@ public final class SimNode {
     /**
      * Crashes the node immediately.
      *
-     * @param loss the effect on unsynced writes; peers are not notified of a power loss
+     * @param loss what happens to unsynced writes; any value but {@code NONE} simulates a power loss, in which peers
+     *     are not notified that their connections have broken
      */
     public void crash(SimDisk.Loss loss) {
         if (run == null && !starting) {
@@ -261,7 +262,10 @@ public final class SimNode {
         Optional.ofNullable(run).ifPresent(SimRun::settle);
     }
 
-    /** Crashes the node between the write and the fsync of a batch, or immediately if no batch is pending. */
+    /**
+     * Crashes the node after it has written its pending log records but before it has fsynced them. If no records are
+     * pending, crashes it immediately.
+     */
     public void crashInForce(SimDisk.Loss loss) {
         SimRun now = run;
         SimWorker log = now == null ? null : now.busyLog();

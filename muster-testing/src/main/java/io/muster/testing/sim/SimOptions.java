@@ -28,7 +28,10 @@ public record SimOptions(
         long snapshotEntries,
         Pace pace,
         int witness) {
-    /** Three nodes of the test profile: heartbeat 100 ms, election timeout 1 s, ticks of 10 ms. */
+    /**
+     * The options for a three-node cluster with one Raft group, a heartbeat every 100 ms, an election timeout of 1 s
+     * and ticks of 10 ms.
+     */
     public static final SimOptions THREE_NODES = new SimOptions(
             3,
             1,

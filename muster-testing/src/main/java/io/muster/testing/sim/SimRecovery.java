@@ -16,7 +16,7 @@ public final class SimRecovery {
     private Map<String, String> keys = Map.of();
     private boolean forced;
 
-    /** Creates the recovery controls of a simulation. */
+    /** Creates a helper that simulates disaster recovery of the cluster, from a backup or from one surviving node. */
     public SimRecovery(SimWorld world) {
         this.world = world;
     }

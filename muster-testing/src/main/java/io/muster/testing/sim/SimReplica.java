@@ -60,7 +60,7 @@ final class SimReplica extends ReplicaNodeView {
         forgotten = true;
     }
 
-    /** Records that the node is dropping the log of a shard that it no longer hosts. */
+    /** Records that the node is deleting this replica's log, because it no longer hosts the Raft group. */
     void dropped() {
         stepping = false;
         beforeDrop = journal.copy();

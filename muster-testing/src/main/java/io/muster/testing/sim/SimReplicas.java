@@ -16,7 +16,7 @@ final class SimReplicas {
         this.node = node;
     }
 
-    /** Adds a replica of a static group. */
+    /** Adds this node's replica of a Raft group that is declared at startup, as opposed to created at run time. */
     void join(SimGroup group) {
         SimReplica replica = new SimReplica(node, group);
         staticReplicas.add(replica);
@@ -26,12 +26,18 @@ final class SimReplicas {
         ids = GroupIds.of(names).values().stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** Returns the replicas of the static groups, in the order added. */
+    /**
+     * Returns this node's replicas of the Raft groups declared at startup, in the order in which they were added.
+     * Groups created at run time are not included.
+     */
     List<SimReplica> staticReplicas() {
         return Collections.unmodifiableList(staticReplicas);
     }
 
-    /** Returns the replica of a static group, numbered from 0. */
+    /**
+     * Returns this node's replica of a Raft group that was declared at startup, as opposed to created at run time.
+     * These groups are numbered from 0.
+     */
     SimReplica get(int group) {
         return staticReplicas.get(group);
     }

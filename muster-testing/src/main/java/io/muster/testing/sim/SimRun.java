@@ -344,7 +344,11 @@ final class SimRun implements NodeEnvironment, StepObserver {
         return loop != null && !loop.alive();
     }
 
-    /** Returns the latency between waking a worker and its next iteration. */
+    /**
+     * Returns a random delay, in microseconds, between waking a simulated thread and its next loop iteration. {@code
+     * turn} identifies the thread. The delay includes the fsync time for the log thread, and the apply time for the
+     * state machine's thread.
+     */
     long delayOf(Failpoint turn) {
         SimOptions.Pace pace = node.world().options().pace();
         return switch (turn) {

@@ -13,7 +13,7 @@ public interface SimState extends CommandHandler {
     /** Returns the index of the last applied command, or 0. */
     long position();
 
-    /** Creates the state machine of an incarnation. */
+    /** Creates a new, empty state machine each time a simulated node starts. */
     @FunctionalInterface
     interface Factory {
         /** Creates the empty state machine of a node for a group, numbered from 0. */

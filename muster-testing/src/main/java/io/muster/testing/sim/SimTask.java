@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class SimTask extends Thread {
     /** Seconds of real time that a task may block outside the simulator before the simulation fails. */
     private static final int BLOCKED_SECONDS_MAX = Integer.getInteger("muster.sim.blocked-seconds", 10);
-    /** How often a task may catch {@link SimCrash} and wait again before the simulator gives up on terminating it. */
+    /**
+     * How many times the simulator throws {@link SimCrash} into a task of a crashed node before it gives up on
+     * terminating the task. More than one throw is needed if the task catches the error and waits again.
+     */
     private static final int CRASHES_MAX = 1_000;
 
     private final SimRun incarnation;

@@ -100,7 +100,10 @@ final class SimTransport implements Transport {
                 config.policy().info(peer, theirs));
     }
 
-    /** Probes an address until the node there identifies itself. */
+    /**
+     * Repeatedly sends a simulated handshake to a peer address, until the node at that address answers with its
+     * identity.
+     */
     private void ask(PeerAddress address) {
         node.scheduler().after(ASK_MICROS, () -> {
             if (closed || !unnamed.contains(address) || !node.isCurrent(run)) {

@@ -64,7 +64,7 @@ final class SimWorker implements Worker {
         sleepNanos = nanos;
     }
 
-    /** Schedules an iteration because work was queued. */
+    /** Schedules the next loop iteration of this simulated thread, because work was queued for it. */
     void wake() {
         if (started && !ended) {
             run.node().pass(handing);
@@ -101,19 +101,22 @@ final class SimWorker implements Worker {
         });
     }
 
-    /** Schedules an iteration because a pause or stall may have ended. */
+    /**
+     * Schedules the next loop iteration of this simulated thread, because a node pause or disk stall that blocked it
+     * may have ended.
+     */
     void again() {
         if (started && !ended) {
             schedule(run.node().scheduler().now() + run.node().hop());
         }
     }
 
-    /** Returns whether a wake-up is scheduled by the given time. */
+    /** Returns whether this simulated thread is scheduled to wake at or before the given simulated time. */
     boolean dueBy(long time) {
         return wokenAt <= time;
     }
 
-    /** Runs the next iteration now. */
+    /** Runs the next loop iteration of this simulated thread immediately, without waiting for the scheduler. */
     void turnNow() {
         if (started && !ended) {
             turn();

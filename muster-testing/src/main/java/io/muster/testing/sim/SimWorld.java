@@ -129,7 +129,7 @@ public final class SimWorld {
         return atlas;
     }
 
-    /** Returns the static Raft groups of the cluster. */
+    /** Returns the Raft groups that the nodes declare at startup, excluding those created at run time. */
     public List<SimGroup> groups() {
         return groups;
     }
@@ -192,7 +192,10 @@ public final class SimWorld {
         throw new IllegalArgumentException("no node has the key " + key);
     }
 
-    /** Sets the state machine factories, by kind, for groups created at run time. Call before any node starts. */
+    /**
+     * Sets the factories that create the state machines of Raft groups created at run time. The map key is the name of
+     * the group type. Call this before any node starts.
+     */
     public void kinds(Map<String, Supplier<CommandHandler>> factories) {
         kinds = Map.copyOf(factories);
     }
@@ -209,12 +212,18 @@ public final class SimWorld {
         created.values().forEach(group -> group.replica(node).starting());
     }
 
-    /** Returns a node's replicas of dynamic groups, including deleted ones. */
+    /**
+     * Returns a node's replicas of the Raft groups that were created at run time, including groups that have since been
+     * deleted.
+     */
     Stream<SimReplica> createdReplicas(int node) {
         return created.values().stream().map(group -> group.replica(node));
     }
 
-    /** Returns the dynamic group with an id, creating it on first use. */
+    /**
+     * Returns the simulator's record of a Raft group that the cluster created at run time. The record is made when the
+     * group id is first seen.
+     */
     SimGroup created(int id) {
         return created.computeIfAbsent(id, any -> {
             SimGroup group = new SimGroup("group #" + Integer.toHexString(id));
@@ -232,7 +241,7 @@ public final class SimWorld {
         return configs.get(node.index());
     }
 
-    /** Adds the named Raft groups to the simulation, except those that an earlier node has already declared. */
+    /** Adds the named Raft groups to the simulation and to all of its nodes. Groups that already exist are skipped. */
     void found(Collection<String> names) {
         List<String> known = groups.stream().map(SimGroup::name).toList();
         for (String name : names) {

@@ -51,12 +51,12 @@ public final class Slowness {
         return stalledUntil;
     }
 
-    /** Resets the state machine's delay at a restart. */
+    /** Removes the artificial delay with which the state machine applies commands. Called when the node restarts. */
     void restarted() {
         apply = 0;
     }
 
-    /** Removes the added delays. */
+    /** Removes the artificial latency from the node's disk and state machine. */
     void end() {
         disk = 0;
         apply = 0;

@@ -63,12 +63,18 @@ public final class Trace {
         names.put(key, name);
     }
 
-    /** Adds a value to the hash. The value must be the same in every run of the seed. */
+    /**
+     * Mixes a value into the hash that shows whether two runs of a seed behaved identically. The value must therefore
+     * be the same in every run of that seed.
+     */
     public void mix(long fact) {
         hash = (Long.rotateLeft(hash, 23) ^ fact) * 0x9E3779B97F4A7C15L;
     }
 
-    /** Adds the input type and the resulting status of a replica's step to the hash. */
+    /**
+     * Mixes the type of an input that a replica has handled, and the replica's resulting status, into the trace hash.
+     * That hash shows whether two runs of a seed behaved identically.
+     */
     void step(long now, int node, Input input, Status status) {
         mix(now << 8 ^ (long) node << 4 ^ numberOf(input));
         mix(status.term() << 40 ^ status.commit() << 20 ^ status.last() << 2 ^ numberOf(status.role()));
@@ -111,7 +117,10 @@ public final class Trace {
         return hash ^ hash >>> 29;
     }
 
-    /** Records an input, an effect or a text for the failure report, under the node with the given index. */
+    /**
+     * Adds an event to the node's recent events, which are printed if the simulation fails. The event is an input or
+     * output of a Raft replica, or a text. {@code node} is the index of the node.
+     */
     public void note(long time, int node, Object event) {
         Ring ring = rings[node];
         int at = ring.count++ & (KEPT - 1);
@@ -124,12 +133,15 @@ public final class Trace {
         }
     }
 
-    /** Keeps an event of the network for the report. */
+    /** Adds an event to the recent network events, which are printed if the simulation fails. */
     void network(long time, Object event) {
         note(time, rings.length - 1, event);
     }
 
-    /** Notifies the listener that a fault targets the node with this index. */
+    /**
+     * Tells the trace listener, if there is one, that the fault being injected targets the node with the given index.
+     * Nothing is added to the trace.
+     */
     public void mention(int node) {
         Listener present = listener;
         if (present != null) {
@@ -137,7 +149,9 @@ public final class Trace {
         }
     }
 
-    /** Sets the listener, or removes it if null. */
+    /**
+     * Sets the listener that is notified of trace events while a fault is being injected. Null removes the listener.
+     */
     public void listen(@Nullable Listener next) {
         listener = next;
     }
@@ -149,7 +163,8 @@ public final class Trace {
     /**
      * Returns a table of the last events in time order, with a column per node and one for the network and the faults.
      *
-     * @param lines number of events; the last events of a node that has none among them are added
+     * @param lines how many of the most recent events to show; the last few events of each node are shown even if they
+     *     are older
      */
     public String columns(int lines) {
         List<Line> all = new ArrayList<>();

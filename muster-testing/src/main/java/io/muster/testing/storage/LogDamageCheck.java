@@ -39,7 +39,10 @@ final class LogDamageCheck {
         this.opener = opener;
     }
 
-    /** Writes the log that the checks damage. */
+    /**
+     * Writes a sample log under {@code temp}, and returns a check that damages copies of it and reopens them with
+     * {@code opener}.
+     */
     static LogDamageCheck of(Path temp, Function<Path, LogStore> opener) {
         LogDamageCheck check = new LogDamageCheck(temp, opener);
         Path live = Directories.make(temp.resolve("live"));
@@ -87,7 +90,10 @@ final class LogDamageCheck {
         }
     }
 
-    /** Returns the offsets of the first blocks that are not blank. */
+    /**
+     * Returns the offsets of the file's blocks that contain a non-zero byte, up to the first {@code FLIPS_PER_FILE} of
+     * them.
+     */
     private List<Long> usedBlocks(Path file) throws IOException {
         List<Long> used = new ArrayList<>();
         byte[] blank = new byte[BLOCK];

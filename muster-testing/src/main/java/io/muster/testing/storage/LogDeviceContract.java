@@ -48,7 +48,8 @@ public abstract class LogDeviceContract {
     protected abstract LogDevice open(Path directory);
 
     /**
-     * Returns whether fsynced data is found again by {@link #open}.
+     * Returns whether the device under test is persistent, so that fsynced data is still there when {@link #open}
+     * reopens it.
      *
      * @return false for a device whose files are lost when the process ends
      */

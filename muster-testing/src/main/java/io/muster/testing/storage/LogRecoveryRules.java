@@ -99,7 +99,10 @@ abstract class LogRecoveryRules extends LogRules {
         }
     }
 
-    /** A log that silently opens in an earlier state can erase acknowledged writes on every node. */
+    /**
+     * Checks that a log with one flipped bit either refuses to open or still has all fsynced data. A log that silently
+     * opened in an earlier state could erase acknowledged writes on every node.
+     */
     @Test
     void aLogWithAFlippedBitIsEitherRefusedOrHasAllSyncedData() throws IOException {
         assumeTrue(outlivesTheProcess(), "the log is not persistent");

@@ -55,7 +55,8 @@ public abstract class LogStoreContract extends LogRecoveryRules {
     protected abstract LogStore open(Path directory, LogOwner owner);
 
     /**
-     * Returns whether fsynced data is found again by {@link #open}.
+     * Returns whether the log under test is persistent, so that fsynced data is still there when {@link #open} reopens
+     * it.
      *
      * @return false for a log that is not persistent; the crash and restart tests are then skipped
      */

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class SnapshotStoreContract {
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
     private static final int MIB = 1 << 20;
-    /** A size that is a multiple of neither the chunk size nor the page size. */
+    /**
+     * The size of a large test snapshot, in bytes. It is deliberately a multiple of neither the snapshot chunk size nor
+     * the page size.
+     */
     private static final int LARGE = 9 * MIB + 4711;
 
     @TempDir

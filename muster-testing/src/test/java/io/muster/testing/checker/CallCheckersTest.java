@@ -90,7 +90,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O3")
-    void detectsAReadThatGoesBackInItsSession() {
+    void detectsAReadThatSeesOlderStateThanItsClientHasAlreadySeen() {
         ClientOracle oracle = twoWrites(SessionForward::new);
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
@@ -101,7 +101,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O4")
-    void detectsAStaleOrWrongRead() {
+    void detectsAReadThatMissesAnAcknowledgedWriteOrReturnsTheWrongValue() {
         ClientOracle oracle = twoWrites(ReadSeesAcknowledged::new);
         oracle.read(3, 0, 0, 101, 6);
         breaks("O4", () -> oracle.read(3, oracle.demanded(), 0, 101, 6));
@@ -122,7 +122,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O6")
-    void detectsAWrittenKeyReadAsAbsent() {
+    void detectsAReadThatReportsAKeyAsAbsentAfterItWasWritten() {
         breaks("O6", () -> twoWrites(AbsentStaysAbsent::new).read(3, 7, 0, 0, 8));
         ClientOracle oracle = twoWrites(AbsentStaysAbsent::new);
         oracle.read(3, 7, 1, 0, 9);
@@ -144,7 +144,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O8")
-    void detectsADefiniteFailureThatTakesEffect() {
+    void detectsAWriteThatTakesEffectAlthoughItWasReportedAsDefinitelyFailed() {
         breaks("O8", () -> twoWrites(DefiniteNeverShows::new).failedForGood(101));
         ClientOracle oracle = twoWrites(DefiniteNeverShows::new);
         oracle.begins(301, 3, 0);
@@ -155,7 +155,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O9")
-    void detectsADuplicateEffectOrDifferingReplies() {
+    void detectsAWriteAppliedTwiceOrAnsweredWithDifferentReplies() {
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).executed(NODE, 9, 101, true, 201));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 6, 0));
         breaks("O9", () -> twoWrites(history -> new AtMostOnce()).acknowledged(101, 5, 201));

@@ -65,7 +65,7 @@ class ClientOracleTest {
 
     @Test
     @Tag("O3")
-    void detectsAReadThatGoesBackInItsSession() {
+    void detectsAReadThatSeesOlderStateThanItsClientHasAlreadySeen() {
         ClientOracle oracle = twoWrites();
         oracle.read(3, 0, 0, 201, 9);
         breaks("O3", () -> oracle.read(3, 0, 0, 201, 8));
@@ -91,7 +91,7 @@ class ClientOracleTest {
 
     @Test
     @Tag("O6")
-    void detectsAWrittenKeyReadAsAbsent() {
+    void detectsAReadThatReportsAKeyAsAbsentAfterItWasWritten() {
         breaks("O6", () -> twoWrites().read(3, 7, 0, 0, 8));
         breaks("O4", () -> twoWrites().read(3, 7, 0, 101, 8));
     }
@@ -108,7 +108,7 @@ class ClientOracleTest {
 
     @Test
     @Tag("O8")
-    void detectsADefiniteFailureThatTakesEffect() {
+    void detectsAWriteThatTakesEffectAlthoughItWasReportedAsDefinitelyFailed() {
         breaks("O8", () -> twoWrites().failedForGood(101));
         ClientOracle oracle = twoWrites();
         oracle.begins(301, 3, 0);

@@ -34,7 +34,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E1")
-    void askingForAPreVoteChangesNeitherTermNorVote() {
+    void detectsANodeThatChangesItsTermOrVoteWhenRequestingPreVotes() {
         Actor asks = node(new PreVoteHarmless(), 3);
         asks.gets(new Input.Tick(200), status(Role.CANDIDATE, 0, 0, 0));
         breaks(
@@ -53,7 +53,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E1")
-    void grantingAPreVoteChangesNeitherTermNorVote() {
+    void detectsAVoterThatChangesItsTermOnAPreVoteRequest() {
         Actor asked = node(new PreVoteHarmless(), 3);
         Message.Vote question = vote(2, 1, 3, true, 7, EntryId.ZERO);
         asked.gets(question);
@@ -65,7 +65,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E1")
-    void aRealVoteMayChangeTermAndVote() {
+    void thePreVoteCheckerAllowsARealVoteRequestToChangeTheTermAndVote() {
         Actor asked = node(new PreVoteHarmless(), 3);
         asked.gets(
                 new Input.Received(vote(2, 1, 3, false, 7, EntryId.ZERO)),
@@ -95,7 +95,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E2")
-    void aPreVoteNeedsAnUpToDateLogALaterTermAndNoLeader() {
+    void detectsAPreVoteGrantedWithoutARequestOrForAStaleLogOrTerm() {
         grants(voter(new PreVoteGrant()), 2, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()), 4, new EntryId(1, 3));
         breaks("E2", () -> grants(voter(new PreVoteGrant()), 1, new EntryId(2, 2)));
@@ -106,7 +106,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E2")
-    void noPreVoteIsGrantedDuringLeaderContact() {
+    void detectsAPreVoteGrantedWhileTheVoterIsInContactWithALeader() {
         Actor led = voter(new PreVoteGrant()).gets(beat(2, 1, 2)).gets(new Input.Tick(1_000 + ELECTION - 1));
         breaks("E2", () -> grants(led, 2, new EntryId(2, 2)));
         grants(
@@ -118,7 +118,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E2")
-    void aBrokenConnectionOrALaterTermEndsLeaderContact() {
+    void aPreVoteMayBeGrantedAfterALeaderDisconnectATermChangeOrARestart() {
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).gets(new Input.PeerUnreachable(2)), 2, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).is(Role.FOLLOWER, 3, 0, 2), 3, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).restarts(), 2, new EntryId(2, 2));
@@ -166,7 +166,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E3")
-    void answersOfAnotherRoundOrTermDoNotElect() {
+    void detectsALeaderElectedWithVotesFromAnotherRoundOrTerm() {
         Actor otherRound = campaign(candidate(3), reply(2, 1, 0, true, 7, true));
         breaks("E3", () -> otherRound.gets(reply(3, 1, 1, false, 8, true), LEADER));
         Actor otherTerm = campaign(candidate(3), reply(2, 1, 0, true, 7, true));
@@ -179,7 +179,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E3")
-    void twoAnswersOfOneVoterAreOneVote() {
+    void detectsACandidateThatCountsADuplicateVoteTwice() {
         Actor twice = campaign(candidate(5), reply(2, 1, 0, true, 7, true), reply(3, 1, 0, true, 7, true))
                 .gets(reply(3, 1, 1, false, 9, true));
         breaks("E3", () -> twice.gets(reply(3, 1, 1, false, 9, true), LEADER));
@@ -187,7 +187,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E3")
-    void aCandidatesOwnVoteCountsOnlyWhenDurable() {
+    void detectsACandidateThatCountsItsOwnVoteBeforeTheVoteIsDurable() {
         Actor hasty = candidate(1);
         breaks("E3", () -> hasty.gets(new Input.Tick(1), LEADER, () -> hasty.saves(1, 1, false)));
         Actor alone = candidate(1);
@@ -196,7 +196,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E3")
-    void aCampaignNeedsAMajorityOfOneRoundOfPreVotes() {
+    void detectsAnElectionStartedWithoutAMajorityOfPreVotesFromOneRound() {
         breaks("E3", () -> campaign(candidate(3), reply(2, 1, 0, true, 6, true)));
         breaks("E3", () -> campaign(candidate(3), reply(2, 1, 0, true, 7, false)));
         breaks("E3", () -> campaign(candidate(5), reply(2, 1, 0, true, 7, true)));
@@ -214,7 +214,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E6")
-    void aRepeatedVoteRequestGetsTheSameAnswer() {
+    void detectsAVoterThatAnswersARepeatedVoteRequestDifferently() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 4, false, 7, true));
         breaks("E6", () -> voter.says(reply(1, 2, 4, false, 7, false)));

@@ -63,7 +63,7 @@ class InvariantsTest {
     }
 
     @Test
-    void eachInvariantHasOneClass() throws IOException {
+    void eachInvariantHasExactlyOneCheckerClass() throws IOException {
         Map<String, List<String>> classes = classes();
         List<String> wrong = new ArrayList<>();
         for (String id : catalogue()) {
@@ -104,7 +104,7 @@ class InvariantsTest {
     }
 
     @Test
-    void eachCheckerIsInstantiated() throws IOException {
+    void everyInvariantCheckerClassIsInstantiatedSomewhereInTheSources() throws IOException {
         StringBuilder all = new StringBuilder();
         try (Stream<Path> files = Files.walk(SOURCES)) {
             for (Path file :

@@ -24,7 +24,7 @@ class LivenessTest {
 
     @Test
     @Tag("L1")
-    void requiresAllNodesToFollowTheLeader() {
+    void theLeaderCheckPassesOnlyOnceAllNodesFollowTheLeader() {
         Actor leader = node(1).is(Role.LEADER, 3, 1, 5);
         Actor follower = node(2).is(Role.FOLLOWER, 3, 1, 5);
         List<Actor> idle = List.of(node(1).is(Role.LEADER, 1, 1, 0));
@@ -93,7 +93,7 @@ class LivenessTest {
 
     @Test
     @Tag("L4")
-    void requiresANewWriteAndANewReadToSucceed() {
+    void theAvailabilityCheckPassesOnlyAfterBothANewWriteAndANewReadSucceed() {
         AtomicLong writes = new AtomicLong(7);
         AtomicLong reads = new AtomicLong(7);
         CallsAnswered answered = new CallsAnswered(writes::get, reads::get);
@@ -106,7 +106,7 @@ class LivenessTest {
 
     @Test
     @Tag("L5")
-    void requiresEveryCallToComplete() {
+    void theCompletionCheckPassesOnlyOnceNoClientCallIsOpen() {
         AtomicLong open = new AtomicLong(1);
         CallsEnd end = new CallsEnd(() -> open.get() == 0);
         assertFalse(end.reached());
@@ -120,7 +120,7 @@ class LivenessTest {
 
     @Test
     @Tag("L7")
-    void requiresQueuesToBeBoundedAndEmptyWhenIdle() {
+    void detectsARequestQueueThatExceedsItsLimitOrIsNotEmptyWhenIdle() {
         NothingRetained retained = new NothingRetained(3, 1_000);
         retained.bounded("n1", metrics(1_000, 3));
         breaks("L7", () -> retained.bounded("n1", metrics(1_001, 3)));

@@ -40,7 +40,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S17")
-    void theNewestConfigurationInTheLogIsInForce() {
+    void detectsANodeThatDoesNotUseTheNewestConfigurationInItsLog() {
         Actor node = follower(new ConfigInForce(new CommittedLog()));
         node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
         node.gets(TICK, FOLLOWER, () -> node.cuts(1).goesBy(OLD, 0));
@@ -53,7 +53,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S17")
-    void aLeaderBeginsNoSecondChangeBeforeTheFirstIsCommitted() {
+    void detectsALeaderAppendingAConfigurationBeforeThePreviousOneIsCommitted() {
         Status leads = status(Role.LEADER, 1, 1, 0);
         Actor hasty = node(new ConfigInForce(new CommittedLog())).is(Role.LEADER, 1, 1, 0);
         hasty.gets(TICK, leads, () -> hasty.configures(1, JOINT).goesBy(JOINT, 1));
@@ -83,7 +83,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S18")
-    void quorumsBeforeAndAfterAChangeIntersect() {
+    void detectsAVoterChangeThatSkipsOrDeviatesFromItsJointConfiguration() {
         leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3).configures(2, NEW);
         breaks("S18", () -> leader(2).configures(2, NEW));
         Actor aside = leader(2).configures(2, JOINT).goesBy(JOINT, 3).is(Role.LEADER, 2, 1, 3);
@@ -92,13 +92,13 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S18")
-    void aLeaderChangesNothingBeforeItHasCommittedAnEntryOfItsTerm() {
+    void detectsAMembershipChangeBeforeTheLeaderHasCommittedAnEntryOfItsTerm() {
         breaks("S18", () -> leader(1).configures(2, JOINT));
     }
 
     @Test
     @Tag("S19")
-    void aSnapshotNamesTheMembersOfItsLastEntry() {
+    void detectsASnapshotWhoseMembershipIsNotTheOneInForceAtItsLastEntry() {
         Checkers checkers = Actor.only(new SnapshotConfig());
         Actor node = new Actor(checkers, 1, 3);
         checkers.applying(node, Actor.config(3, 1, JOINT));
@@ -116,7 +116,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("S24")
-    void aNonVoterDoesNotCampaign() {
+    void detectsANonVoterThatBecomesCandidateOrLeader() {
         for (Role role : List.of(Role.CANDIDATE, Role.LEADER)) {
             Status stands = status(role, 1, 0, 5);
             node(new VotersOnly()).is(Role.FOLLOWER, 1, 2, 5).gets(TICK, stands);
@@ -132,7 +132,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("E4")
-    void onlyACaughtUpTargetIsToldToCampaign() {
+    void detectsTimeoutNowSentToANodeThatHasNotStoredTheWholeLog() {
         List<Actor> nodes = new ArrayList<>();
         Checkers checkers = Actor.only(new TransferToComplete(nodes));
         Actor leader =
@@ -157,7 +157,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("E5")
-    void aTransferIsGivenUpAfterAnElectionTimeout() {
+    void detectsALeadershipTransferThatOutlastsAnElectionTimeout() {
         Actor patient = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
         patient.gets(new Input.Tick(10 + ELECTION), handing(2)).gets(new Input.Tick(11 + ELECTION), handing(0));
         Actor stuck = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
@@ -173,7 +173,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("E7")
-    void aRemovedNodeIsNotElected() {
+    void detectsANodeThatIsElectedAfterItsRemovalWasCommitted() {
         wins(NEW, NEW, 4);
         wins(WITHOUT_1, OLD, 6);
         breaks("E7", () -> wins(WITHOUT_1, WITHOUT_1, 4));
@@ -186,7 +186,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("E8")
-    void aNodeCampaignsOnlyIfItMayStillBeAVoter() {
+    void detectsANodeThatStartsAnElectionAfterItsRemovalWasCommitted() {
         campaigns(node(new CampaignByNewestConfig()).is(Role.FOLLOWER, 1, 2, 5));
         campaigns(node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 6).is(Role.FOLLOWER, 1, 2, 5));
         Actor removed = node(new CampaignByNewestConfig()).goesBy(WITHOUT_1, 4).is(Role.FOLLOWER, 1, 2, 5);
@@ -195,7 +195,7 @@ class MembershipCheckersTest {
 
     @Test
     @Tag("L6")
-    void aMembershipChangeMustComplete() {
+    void aMembershipChangeCountsAsCompleteOnlyOnceJointConsensusHasEnded() {
         Actor node = node(new VotersOnly()).goesBy(JOINT, 1).is(Role.FOLLOWER, 1, 2, 1);
         JointLeft left = new JointLeft(List.of(List.of(node)));
         assertFalse(left.reached());

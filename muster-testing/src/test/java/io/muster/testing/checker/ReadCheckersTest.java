@@ -28,7 +28,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD1")
-    void aLeadersReadIndexMustBeAnEntryOfItsOwnTerm() {
+    void detectsALeaderGrantingAReadIndexThatPrecedesItsOwnTerm() {
         Checkers checkers = Actor.only(new ReadAfterOwnCommit());
         Actor leader =
                 new Actor(checkers, 1, 3).appends(1, true).appends(2, true).is(Role.LEADER, 2, 1, 2);
@@ -55,7 +55,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void aHeartbeatRoundSentAfterAReadConfirmsIt() {
+    void detectsAReadAnsweredBeforeAMajorityReceivedAHeartbeatSentAfterTheRead() {
         Cluster cluster = new Cluster();
         cluster.leader.says(beat(2, 2, 5)).gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
@@ -67,7 +67,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void aHeartbeatRoundOfAnotherTermConfirmsNoRead() {
+    void detectsAReadConfirmedByAHeartbeatRoundOfAnotherTerm() {
         Cluster cluster = new Cluster();
         cluster.leader.gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
         cluster.follower.is(Role.FOLLOWER, 3, 0, 0).gets(beat(2, 2, 6));
@@ -81,7 +81,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void aFollowerReadAlsoNeedsALaterHeartbeatRound() {
+    void detectsAReadIndexGrantedToAFollowerBeforeANewHeartbeatReachedAMajority() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80));
         cluster.leader.says(beat(2, 2, 5)).gets(question(2, 2, 80)).says(beat(2, 2, 6));
@@ -96,7 +96,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void aSoleVoterNeedsNoHeartbeatRound() {
+    void aSoleVoterMayServeALinearizableReadWithoutAHeartbeatRound() {
         Checkers checkers = Actor.only(new ReadIndexFresh(new CommittedLog()));
         Actor alone = new Actor(checkers, 1, 1).is(Role.LEADER, 1, 1, 0);
         alone.gets(new Input.ReadAsked(70));
@@ -105,7 +105,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void aReadIdIsNeverReused() {
+    void detectsAReusedReadId() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80)).gets(new Input.ReadAsked(81));
         breaks("RD2", () -> cluster.follower.gets(new Input.ReadAsked(80)));
@@ -114,7 +114,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD2")
-    void theReadIndexCoversAllEntriesCommittedBeforeTheRead() {
+    void detectsAReadIndexBelowAnEntryCommittedBeforeTheRead() {
         Cluster cluster = new Cluster();
         cluster.follower.gets(new Input.ReadAsked(80));
         cluster.commits();
@@ -126,7 +126,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD3")
-    void aReadRunsWhenItsIndexIsApplied() {
+    void detectsAReadThatRunsBeforeItsReadIndexIsApplied() {
         Checkers checkers = Actor.only(new AppliedBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         checkers.reading(node, 5, 5);
@@ -140,7 +140,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD4")
-    void aVoterUnderALeasePromiseDoesNotVoteInAnyTerm() {
+    void detectsAVoteCastInAnyTermWhileTheVoterIsBoundByALeaderLease() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Input.Tick(100 + Actor.BINDING - 1)).saves(3, 0, true);
@@ -156,7 +156,7 @@ class ReadCheckersTest {
     /** The transfer target loses its first election and campaigns again. */
     @Test
     @Tag("RD4")
-    void aTransferTargetIsReleasedFromItsLeasePromise() {
+    void theTargetOfALeadershipTransferMayVoteForItselfDuringTheLeadersLease() {
         Actor voter = new Actor(Actor.only(new LeaseKept()), 2, 3).is(Role.FOLLOWER, 2, 1, 0);
         voter.gets(new Input.Tick(100)).saves(2, 1, true).gets(binding(2, 7));
         voter.gets(new Message.TimeoutNow(GROUP, 3, 2, 1, new EntryId(1, 1)));
@@ -167,7 +167,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD4")
-    void detectsALeaseReadWithoutARecentlySentHeartbeatThatAMajorityReceived() {
+    void detectsALeaseReadWhenNoMajorityHasReceivedARecentHeartbeat() {
         Checkers checkers = Actor.only(new LeaseKept());
         Actor leader = new Actor(checkers, 1, 3).is(Role.LEADER, 2, 1, 0).gets(new Input.Tick(100));
         Actor voter = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 2, 1, 0);
@@ -187,7 +187,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD5")
-    void aFollowerAcceptsNoReadIndexFromAStaleLeader() {
+    void detectsAFollowerUsingAReadIndexThatTheCurrentLeaderDidNotGrant() {
         Checkers checkers = Actor.only(new FollowerReadFromLeader());
         new Actor(checkers, 1, 3).gets(new Input.Tick(1), status(Role.LEADER, 4, 1, 0));
         Actor follower = new Actor(checkers, 2, 3).is(Role.FOLLOWER, 4, 1, 0);
@@ -207,7 +207,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD6")
-    void readsAfterARestartNeedANewReadIndex() {
+    void detectsAReadThatUsesAReadIndexRequestedBeforeARestart() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         breaks("RD6", () -> checkers.reading(node, 0, 9));
@@ -226,7 +226,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD6")
-    void onlyLocalReadsRunBeforeTheCommitIndexIsKnown() {
+    void detectsAReadStrongerThanLocalBeforeTheNodeKnowsTheCommitIndex() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);

@@ -62,7 +62,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aTermHasOneLeader() {
+    void detectsTwoLeadersInOneTerm() {
         List<Actor> nodes = three(new ArrayList<>(), new ElectionSafety());
         nodes.get(0).gets(TICK, state(Role.LEADER, 1, 0, 0));
         nodes.get(1).gets(TICK, state(Role.LEADER, 2, 0, 0));
@@ -70,7 +70,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aLeaderNeverTruncatesItsLog() {
+    void detectsALeaderTruncatingItsOwnLog() {
         Actor node =
                 new Actor(only(new LeaderAppendOnly()), 1, 3).appends(1, true).appends(1, true);
         node.is(Role.FOLLOWER, 2, 2, 0).cuts(2);
@@ -79,7 +79,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void equalEntriesHaveEqualPrefixes() {
+    void detectsLogsThatShareAnEntryButDifferBeforeIt() {
         List<Actor> nodes = three(new ArrayList<>(), new LogMatching());
         for (Actor node : nodes.subList(0, 2)) {
             node.gets(TICK, state(Role.FOLLOWER, 2, 0, 2), () -> node.appends(1, true)
@@ -93,7 +93,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aNewLeaderHoldsAllCommittedEntries() {
+    void detectsANewLeaderThatLacksACommittedEntry() {
         List<Actor> nodes = three(new ArrayList<>(), new LeaderCompleteness(committed));
         nodes.get(0).appends(1, true);
         committed.extend(nodes.get(0).journal().issued(), 1, 1);
@@ -102,7 +102,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void allNodesApplyTheSameEntriesInOrder() {
+    void detectsANodeThatSkipsAnEntryOrAppliesADifferentOneThanOtherNodes() {
         List<Actor> nodes = three(new ArrayList<>(), new StateMachineSafety());
         Checkers checkers = only(new StateMachineSafety());
         checkers.applying(nodes.get(0), entry(1, 1, "a"));
@@ -112,7 +112,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void committedEntriesNeverChange() {
+    void detectsNodesCommittingDifferentEntriesAtTheSameIndex() {
         List<Actor> nodes = three(new ArrayList<>(), new CommittedImmutable(committed));
         nodes.get(0).appends(1, true).gets(TICK, state(Role.FOLLOWER, 1, 1, 1));
         nodes.get(1).appends(1, true).gets(TICK, state(Role.FOLLOWER, 1, 1, 1));
@@ -121,7 +121,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aMajorityHoldsWhatALeaderCommits() {
+    void detectsALeaderCommittingAnEntryThatIsNotDurableOnAMajority() {
         List<Actor> nodes = new ArrayList<>();
         three(nodes, new CommittedOnQuorum(nodes));
         Actor leader = nodes.get(0).is(Role.LEADER, 1, 1, 0).appends(1, true);
@@ -132,7 +132,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aLeaderCommitsByCountingInItsOwnTermOnly() {
+    void detectsALeaderCommittingAnEntryOfAnEarlierTermByCountingReplicas() {
         Actor leader = new Actor(only(new CommitRule()), 1, 3).appends(1, true);
         leader.is(Role.LEADER, 2, 1, 0);
         breaks("S8", () -> leader.gets(TICK, state(Role.LEADER, 2, 1, 1)));
@@ -140,7 +140,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aFollowerCommitsOnlyEntriesMatchedWithItsLeader() {
+    void detectsAFollowerCommittingAnEntryThatItHasNotMatchedWithItsLeader() {
         List<Actor> nodes = three(new ArrayList<>(), new FollowerCommit());
         Message beat = new Message.Heartbeat(GROUP, 1, 2, 1, 1, 1, 0);
         Actor compared = nodes.get(1).is(Role.FOLLOWER, 1, 1, 0);
@@ -153,7 +153,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void anAcknowledgementIsSentOnlyForDurableEntries() {
+    void detectsAFollowerAcknowledgingAnEntryThatIsNotDurable() {
         Actor node = new Actor(only(new AckDurable()), 2, 3).is(Role.FOLLOWER, 1, 1, 0);
         Message append = new Message.Append(
                 GROUP, 1, 2, 1, 1, EntryId.ZERO, 0, List.of(new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY)));
@@ -164,7 +164,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aVoteIsSentOnlyWhenDurable() {
+    void detectsAVoteThatIsSentBeforeItIsDurable() {
         Actor node = new Actor(only(new VoteDurable()), 2, 3).saves(3, 1, false);
         Message vote = new Message.VoteReply(GROUP, 2, 1, 3, false, 1, true);
         breaks("S11", () -> node.says(vote));
@@ -172,7 +172,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void termsAndIndexesNeverDecrease() {
+    void detectsAChangedVoteWithinATermOrADecreasingCommitIndex() {
         Actor node = new Actor(only(new Monotonic()), 1, 3).saves(2, 1, true);
         breaks("S12", () -> node.saves(2, 3, true));
         node.is(Role.FOLLOWER, 2, 1, 3).gets(TICK, state(Role.FOLLOWER, 2, 4, 4));
@@ -180,14 +180,14 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void aNodeCommitsNothingThatItsLogDoesNotHold() {
+    void detectsACommitIndexBeyondTheEndOfTheNodesLog() {
         Actor node = new Actor(only(new Ordering()), 1, 3).appends(1, true);
         node.gets(TICK, state(Role.FOLLOWER, 1, 1, 1));
         breaks("S13", () -> node.gets(TICK, state(Role.FOLLOWER, 1, 2, 1)));
     }
 
     @Test
-    void committedEntriesAreNeverTruncated() {
+    void detectsANodeTruncatingACommittedEntry() {
         List<Actor> nodes = three(new ArrayList<>(), new NoTruncateCommitted(committed));
         nodes.get(0).appends(1, true);
         committed.extend(nodes.get(0).journal().issued(), 1, 1);
@@ -197,7 +197,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void theMatchIndexReflectsTheFollowersLog() {
+    void detectsAMatchIndexThatCoversAnEntryTheFollowerLacks() {
         List<Actor> nodes = new ArrayList<>();
         three(nodes, new MatchIndexTrue(nodes));
         Actor leader = nodes.get(0).appends(1, true);
@@ -207,7 +207,7 @@ class SafetyCheckersTest {
     }
 
     @Test
-    void theNextIndexStaysAboveTheMatchIndex() {
+    void detectsANextIndexThatIsNotAboveTheMatchIndex() {
         Actor leader = new Actor(only(new NextAboveMatch()), 1, 3);
         leader.gets(TICK, state(Role.LEADER, 1, 0, 1, peer(1, 2)));
         breaks("S16", () -> leader.gets(TICK, state(Role.LEADER, 1, 0, 1, peer(1, 1))));

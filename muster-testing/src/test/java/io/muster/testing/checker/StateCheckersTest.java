@@ -26,7 +26,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S20")
-    void theSameEntriesLeadToTheSameDigest() {
+    void detectsReplicasWhoseStateDigestsDifferAtTheSameLogIndex() {
         Checkers checkers = Actor.only(new DigestEqual());
         Actor one = new Actor(checkers, 1, 3);
         Actor other = new Actor(checkers, 2, 3);
@@ -39,7 +39,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S21")
-    void aMisaddressedMessageChangesNothing() {
+    void detectsAReplicaThatActsOnAMisaddressedMessage() {
         for (Message foreign : List.of(beat(GROUP + 1, 2, 1, 9), beat(GROUP, 2, 3, 9), beat(GROUP, 1, 1, 9))) {
             Actor node = new Actor(Actor.only(new NoCrossTalk()), 1, 3);
             node.gets(foreign);
@@ -116,7 +116,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void detectsATickThatGoesBackUnlessTheNodeRestarted() {
+    void detectsAReplicaClockThatGoesBackwardsWithoutARestart() {
         Actor node = lively().gets(new Input.Tick(5)).gets(new Input.Tick(5)).gets(new Input.Tick(9));
         breaks("S23", () -> node.gets(new Input.Tick(8)));
         lively().gets(new Input.Tick(5)).restarts().gets(new Input.Tick(1));
@@ -124,7 +124,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void anUnsyncedWriteMustNotBeReportedAsDurable() {
+    void detectsAnUnsyncedWriteThatIsReportedAsDurable() {
         Actor node = lively().saves(4, 0, true);
         node.gets(new Input.Persisted(1)).saves(4, 2, false).gets(new Input.Persisted(1));
         breaks("S23", () -> node.gets(new Input.Persisted(2)));
@@ -143,7 +143,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void aMessageOfALowerTermChangesNothing() {
+    void detectsAReplicaThatChangesStateOnAMessageFromAnEarlierTerm() {
         for (Message late : List.of(
                 beat(GROUP, 3, 1, 3),
                 new Message.Append(GROUP, 3, 1, 3, 1, EntryId.ZERO, 0, List.of()),

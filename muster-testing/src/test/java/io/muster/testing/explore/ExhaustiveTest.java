@@ -21,14 +21,14 @@ class ExhaustiveTest {
 
     /** Covers two terms with one no-op entry each, in which each of three nodes may crash once at any point. */
     @Test
-    void twoTermsWithACrashOfEachNodeKeepAllInvariants() {
+    void noInterleavingOfTwoTermsAndACrashOfEachNodeViolatesAnInvariant() {
         Explorer.Result result = search(new Scope(3, 2, 2, 0, 1, false, ENOUGH));
         assertTrue(result.states() > 800_000 && result.depth() > 30, result::toString);
     }
 
     /** Covers two terms without crashes, with one proposal in either term. */
     @Test
-    void twoTermsWithAProposalKeepAllInvariants() {
+    void noInterleavingOfTwoTermsAndOneProposalViolatesAnInvariant() {
         Explorer.Result result = search(new Scope(3, 2, 2, 1, 0, false, ENOUGH));
         assertTrue(result.states() > 600_000 && result.depth() > 40, result::toString);
     }

@@ -117,7 +117,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void detectsAReplyWithAWrongResultOrAWrongOrMissingEntry() {
+    void detectsAWriteReplyThatDoesNotMatchTheAppliedLogEntry() {
         apply("n1", 0, 2, 1, 11, 1);
         answer(begin(1), 2, 99);
         assertContradiction("a different result");

@@ -25,7 +25,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void staleReadIsFound() {
+    void detectsAHistoryWithAStaleRead() {
         String writes = """
                 1 10 20 write k a -> ok nil
                 1 30 40 write k b -> ok nil
@@ -36,7 +36,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void nonMonotonicReadsDuringAWriteAreFound() {
+    void detectsAReadOfTheOldValueAfterAnotherReadSawAWriteInProgress() {
         String write = """
                 1 10 20 write k a -> ok nil
                 1 30 90 write k b -> ok nil
@@ -46,7 +46,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void lostWriteIsFound() {
+    void detectsAHistoryInWhichAWriteWasLost() {
         illegal(Models.keyValue(), "1 10 20 put k a -> ok nil\n2 30 40 get k -> ok nil");
         legal(Models.keyValue(), "1 10 35 put k a -> ok nil\n2 30 40 get k -> ok nil");
         illegal(Models.keyValue(), "1 10 20 put k a -> ok nil\n1 30 40 get-and-put k b -> ok nil");
@@ -54,7 +54,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void deletedValueThatComesBackIsFound() {
+    void detectsAReadThatReturnsADeletedValue() {
         String deleted = """
                 1 10 20 put k a -> ok nil
                 1 30 40 get-and-delete k -> ok a
@@ -65,7 +65,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void doubleApplyIsFound() {
+    void detectsAHistoryInWhichAWriteWasAppliedTwice() {
         illegal(Models.counter(), "1 10 20 add k 1 -> ok nil\n1 30 40 get k -> ok 2");
         illegal(Models.counter(), "1 10 20 add-and-get k 5 -> ok 10");
         // the second time a overwrites b
@@ -80,14 +80,14 @@ class PlantedViolationTest {
     }
 
     @Test
-    void aReadOfAValueThatWasNeverWrittenIsFound() {
+    void detectsAReadOfAValueThatWasNeverWritten() {
         illegal(Models.keyValue(), "1 10 20 put k a -> ok nil\n2 12 22 get k -> ok z");
         illegal(Models.keyValue(), "2 10 20 get k -> ok a\n1 30 40 put k a -> ok nil");
         illegal(Models.listAppend(), "1 10 20 append k a -> ok nil\n1 30 40 read k -> ok a,z");
     }
 
     @Test
-    void reorderedAppendsAreFound() {
+    void detectsAReadThatReturnsAppendedElementsInAnImpossibleOrder() {
         String appends = """
                 1 10 20 append k a -> ok nil
                 2 15 25 append k b -> ok nil
@@ -138,7 +138,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void compareAndSetThatSucceedsTwiceIsFound() {
+    void detectsTwoCompareAndSetCallsThatBothReplaceTheSameValue() {
         String one = """
                 1 10 20 write k a -> ok nil
                 2 30 60 cas k a b -> ok true
@@ -148,7 +148,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void onlyTheBrokenKeyIsBlamed() {
+    void aViolationNamesOnlyTheKeyWhoseHistoryIsNotLinearizable() {
         Verdict.Violation violation = illegal(Models.register(), """
                 1 10 20 write x a -> ok nil
                 1 30 40 write y b -> ok nil
@@ -189,7 +189,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void historyThatTheModelCannotJudgeIsRefused() {
+    void aHistoryWithOperationsOrValuesThatTheModelDoesNotSupportIsRejected() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> judge(Models.register(), "1 10 20 write k a -> ok nil\n1 30 40 write k a -> ok nil"));

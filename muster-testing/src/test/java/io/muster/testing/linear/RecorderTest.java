@@ -53,7 +53,7 @@ class RecorderTest {
     }
 
     @Test
-    void openCallsAreUnknownUntilALateAnswerArrives() {
+    void anUnansweredCallHasAnUnknownOutcomeUntilALateReplyArrives() {
         Recorder recorder = new Recorder(() -> 0);
         Recorder.Call late = recorder.call(1, "put", "k", "a");
         Recorder.Call open = recorder.call(2, "put", "k", "b");
@@ -70,7 +70,7 @@ class RecorderTest {
     }
 
     @Test
-    void secondAnswerThatContradictsTheFirstIsRefused() {
+    void recordingASecondDifferentOutcomeForACallThrows() {
         Recorder recorder = new Recorder(() -> 0);
         Recorder.Call call = recorder.call(1, "get", "k");
         call.ok("a");
@@ -108,7 +108,7 @@ class RecorderTest {
     }
 
     @Test
-    void commentsAndEmptyLinesAreIgnored() {
+    void parsingAHistoryIgnoresCommentsAndEmptyLines() {
         assertEquals(
                 1,
                 History.parse("# a comment\n\n1 0 1 get k -> ok nil\n")
@@ -117,7 +117,7 @@ class RecorderTest {
     }
 
     @Test
-    void aMalformedLineIsRefusedWithItsNumber() {
+    void parsingAMalformedHistoryFailsWithTheLineNumber() {
         for (String line : List.of(
                 "1 2 get k -> ok nil",
                 "1 2 3 get k ok nil",

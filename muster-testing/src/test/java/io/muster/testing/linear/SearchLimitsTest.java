@@ -19,7 +19,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void hundredThousandOperationsOfOneKeyFitOnASmallStack() throws InterruptedException {
+    void checkingAHundredThousandOperationsOnOneKeyDoesNotOverflowASmallStack() throws InterruptedException {
         List<Operation> operations = new ArrayList<>(Histories.legal(Kind.REGISTER, 7, 100_000, 0, 1));
         List<Verdict> verdicts = new ArrayList<>();
         Runnable both = () -> {
@@ -44,7 +44,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void aCallThatOverlapsAllOthersStaysWithinTheSearchBudget() {
+    void aHistoryWithOneCallOverlappingAllOthersIsCheckedWithinTheStepLimit() {
         List<Operation> operations = new ArrayList<>(Histories.legal(Kind.KEY_VALUE, 3, 20_000, 0, 1));
         operations.add(ok(0, -10_000_000, Long.MAX_VALUE - 1, Action.of("delete", "k")));
         Linearizability.check(Models.keyValue(), new History(operations)).demand();

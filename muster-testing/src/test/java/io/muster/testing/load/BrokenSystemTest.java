@@ -119,7 +119,7 @@ class BrokenSystemTest {
 
     @ParameterizedTest
     @EnumSource
-    void theHistoryRevealsTheInjectedBug(Fault fault) {
+    void theLinearizabilityCheckDetectsEachBugPlantedInAKeyValueStore(Fault fault) {
         int noticed = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             Verdict verdict = Linearizability.check(Models.keyValue(), run(fault, seed));

@@ -41,7 +41,7 @@ class MutationGateTest {
 
     @Test
     @Tag("deep")
-    void everyMutantIsNoticed() throws Exception {
+    void everyPlantedBugIsDetectedByATestOrSimulation() throws Exception {
         List<Mutant> mutants = chosen();
         Map<String, String> known = killers();
         Map<String, String> killers = new TreeMap<>(byNumber());
@@ -78,7 +78,7 @@ class MutationGateTest {
     private static final int CATALOGUE = 176;
 
     @Test
-    void mutantsAreNumberedWithoutGaps() throws IOException {
+    void theIdsOfThePlantedBugsAreConsecutive() throws IOException {
         List<String> ids =
                 catalogue().stream().map(Mutant::id).sorted(byNumber()).toList();
         assertEquals(IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MU" + n).toList(), ids);
@@ -86,7 +86,7 @@ class MutationGateTest {
 
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
     @Test
-    void everyMutantMatchesTheCurrentSourceAndTheTestListedToDetectItExists() throws Exception {
+    void everyPlantedBugFitsTheCurrentSourceAndItsDetectingTestExists() throws Exception {
         for (Mutant mutant : catalogue()) {
             assertFalse(mutant.sources().isEmpty(), mutant.id());
         }

@@ -22,7 +22,7 @@ class ServiceMutantsTest {
     private static final List<String> MODULES = List.of("muster-services", "muster-cdi");
 
     @Test
-    void mutantsAreNumberedWithoutGaps() throws IOException {
+    void theIdsOfThePlantedServiceBugsAreConsecutive() throws IOException {
         assertEquals(
                 IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MS" + n).toList(),
                 ServiceMutants.catalogue().stream()
@@ -33,13 +33,13 @@ class ServiceMutantsTest {
     }
 
     @Test
-    void theSourceLinesThatEachMutantReplacesStillExist() throws IOException {
+    void theSourceLinesThatEachPlantedBugReplacesStillExist() throws IOException {
         assertAll(ServiceMutants.catalogue().stream()
                 .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
     }
 
     @Test
-    void everyMutantNamesOneTestThatExists() throws IOException {
+    void everyPlantedBugNamesExactlyOneExistingTestThatShouldDetectIt() throws IOException {
         assertAll(ServiceMutants.catalogue().stream()
                 .map(mutant -> () -> assertTrue(
                         mutant.tests().size() == 1 && exists(mutant.tests().getFirst()),

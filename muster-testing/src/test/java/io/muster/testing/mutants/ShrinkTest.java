@@ -24,7 +24,7 @@ class ShrinkTest {
 
     @ParameterizedTest
     @CsvSource({"MU12, 0", "MU62, 12", "MU66, 0"})
-    void aFailingSeedReportsItsCommandEventsAndMinimalFaults(String id, long from) throws Exception {
+    void aFailedSimulationReportsARerunCommandItsEventsAndAMinimalSetOfFaults(String id, long from) throws Exception {
         Mutant mutant = MutationGateTest.catalogue().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()

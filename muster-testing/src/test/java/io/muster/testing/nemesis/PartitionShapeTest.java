@@ -102,7 +102,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void aRandomGraphAlwaysCutsALinkOfTheChosenNode() {
+    void aRandomPartitionAlwaysCutsAtLeastOneLinkOfTheTargetNode() {
         assertEquals(
                 new TreeSet<>(List.of(
                         "0>1 1>0",

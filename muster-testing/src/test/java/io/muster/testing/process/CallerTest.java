@@ -30,7 +30,7 @@ class CallerTest {
     }
 
     @Test
-    void everyAnswerIsCountedAndOnlyOkWritesAreAcknowledged() {
+    void allResponsesAreCountedButOnlySuccessfulWritesCountAsAcknowledged() {
         Caller caller = caller(false);
         Deque<Answer> answers = new ArrayDeque<>(List.of(OK, UNKNOWN, DEFINITE));
         for (int i = 0; i < 3; i++) {
@@ -52,7 +52,7 @@ class CallerTest {
     }
 
     @Test
-    void anUnmetConditionThrowsAnAssertionError() {
+    void awaitingOrAssertingAFalseConditionThrowsAnAssertionError() {
         assertThrows(AssertionError.class, () -> Await.until("never", Duration.ZERO, () -> false));
         Scene.demand(true, "nothing");
         assertEquals(

@@ -89,7 +89,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void aLineIsFoundHoweverMuchWasPrintedAroundIt() {
+    void searchingTheProcessOutputFindsALineAmongThousandsOfOthers() {
         String noise = "yes noise | head -n 20000; ";
         NodeProcess node = node(noise + "echo life $$; " + noise);
         node.start();

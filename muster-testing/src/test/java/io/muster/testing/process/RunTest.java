@@ -121,7 +121,7 @@ class RunTest {
     }
 
     @Test
-    void aSoundServicePassesAndItsHistoryIsKept() throws IOException {
+    void aRunAgainstACorrectServicePassesAndSavesItsOperationHistory() throws IOException {
         Report report = run(Fault.NONE, List.of(new Calm(), new Calm()));
         assertEquals(Map.of("calm", 2), report.faults());
         History history = History.read(history());
@@ -150,7 +150,7 @@ class RunTest {
     }
 
     @Test
-    void eachWorkloadGetsACallerAtEachNode() {
+    void clientsAreDistributedSoThatEachWorkloadHasOneOnEachNode() {
         for (int nodes = 1; nodes <= 5; nodes++) {
             for (int workloads = 1; workloads <= 6; workloads++) {
                 Set<List<Integer>> pairs = new HashSet<>();
@@ -163,7 +163,7 @@ class RunTest {
     }
 
     @Test
-    void aServiceThatIsReadyWithoutAQuorumIsFound() {
+    void theRunFailsIfANodeReportsReadyWithoutAQuorum() {
         List<Nemesis> calm = List.of(new Calm(), new Calm(), new Calm(), new Calm());
         String said = failure(Fault.IS_NOT_READY, calm);
         assertTrue(said.contains("readiness: node n1 reports that it is ready"), said);

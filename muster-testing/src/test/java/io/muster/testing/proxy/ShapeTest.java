@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ShapeTest {
     @Test
-    void theDefaultShapeNeitherDelaysNorThrottles() {
+    void theDefaultLinkSettingsNeitherDelayNorThrottleTraffic() {
         assertEquals(7, Shape.PASS.due(7, 0.5));
         assertEquals(1_000, Shape.PASS.chunk(1_000));
         assertEquals(0, Shape.PASS.busyNanos(1_000));
@@ -31,7 +31,7 @@ class ShapeTest {
     }
 
     @Test
-    void negativeTimesAndRatesAreRefused() {
+    void aNegativeLinkDelayOrBandwidthIsRefused() {
         assertThrows(IllegalArgumentException.class, () -> Shape.PASS.delayed(Duration.ofNanos(-1), Duration.ZERO));
         assertThrows(IllegalArgumentException.class, () -> Shape.PASS.throttled(-1));
     }

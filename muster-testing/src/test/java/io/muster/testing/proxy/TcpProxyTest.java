@@ -133,7 +133,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aConnectionIntoABlackholeHangsAndIsResetWhenItHeals() throws IOException {
+    void aConnectionOpenedWhileTrafficIsDroppedHangsAndIsResetWhenTrafficResumes() throws IOException {
         proxy.back().vanish();
         Socket client = dial();
         say(client, "hello");
@@ -168,7 +168,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void resetIsSeenByBothEndsAndCounted() throws IOException {
+    void aConnectionResetByTheProxyFailsAtBothEndsAndIsCounted() throws IOException {
         Ends ends = connect();
         assertEquals(1, proxy.back().reset());
         assertThrows(SocketException.class, () -> hear(ends.client, 1));

@@ -65,7 +65,7 @@ class ScriptsTest {
     }
 
     @Test
-    void scriptsAreDeterministic() throws IOException {
+    void everyScenarioScriptGivesTheSameOutputWhenRunTwice() throws IOException {
         for (Path file : files()) {
             String text = Files.readString(file);
             assertEquals(Script.parse("x", text).run(), Script.parse("x", text).run(), String.valueOf(file));

@@ -42,7 +42,7 @@ class CredentialsTest {
     }
 
     @Test
-    void badSecretsAreRefusedWithoutBeingShown() throws IOException {
+    void invalidAuthenticationSecretsAreRefusedWithoutAppearingInTheErrorMessage() throws IOException {
         assertRefused("openssl rand -hex 32", Map.of("muster.auth.secret", "hunter2"));
         assertRefused("is empty", Map.of("muster.auth.secret", " "));
         assertRefused("needs muster.auth.secret", Map.of("muster.auth.secondary-secret", SECRET));
@@ -72,7 +72,7 @@ class CredentialsTest {
     }
 
     @Test
-    void pemFilesAreCheckedAtTheStart() throws Exception {
+    void mismatchedEncryptedOrDamagedPemFilesAreRefusedAtStartup() throws Exception {
         TestCa ca = new TestCa("cluster");
         assertRefused("is for [n2], not for node 'n1'", ca.issue("n2").write(directory, ca));
         TestCa.Issued issued = ca.issue("n1");
@@ -90,7 +90,7 @@ class CredentialsTest {
     }
 
     @Test
-    void aTraditionalRsaKeyIsRead() throws Exception {
+    void anRsaPrivateKeyInPkcs1FormatIsAccepted() throws Exception {
         TestCa ca = new TestCa("cluster");
         TestCa.Issued issued = ca.issue("n1", "RSA", TestCa.YEAR);
         // The PKCS #8 envelope of an RSA key has 26 bytes.
@@ -102,7 +102,7 @@ class CredentialsTest {
     }
 
     @Test
-    void aKeystoreSuppliesKeyAndTrust() throws Exception {
+    void aKeystoreSuppliesBothThePrivateKeyAndTheTrustedCertificates() throws Exception {
         TestCa ca = new TestCa("cluster");
         TestCa.Issued issued = ca.issue("n1");
         KeyStore store = KeyStore.getInstance("PKCS12");

@@ -169,7 +169,7 @@ class TlsProcessTest {
     }
 
     @Test
-    void aSharedSecretEncryptsTrafficRotatesUnderLoadAndRejectsOtherNodes() throws Exception {
+    void aClusterWithASharedSecretEncryptsTrafficSurvivesRotationAndRejectsOutsiders() throws Exception {
         for (String id : IDS) {
             configure(
                     id,
@@ -195,7 +195,7 @@ class TlsProcessTest {
     }
 
     @Test
-    void certificatesEncryptTrafficRotateUnderLoadAndRejectOtherNodes() throws Exception {
+    void aClusterWithCertificatesEncryptsTrafficSurvivesRotationAndRejectsOutsiders() throws Exception {
         TestCa old = new TestCa("old");
         TestCa ca = new TestCa("new");
         for (String id : IDS) {

@@ -98,7 +98,7 @@ class TlsTest {
     }
 
     @Test
-    void aNodeAcceptsOnlyPeersWithItsSecret() {
+    void aNodeAcceptsOnlyPeersThatKnowTheSharedSecret() {
         MusterNode node = start(1, SECURED, "");
         assertTrue(Probe.answered(port(1), "x", Probe.config("x", SECURED)));
         assertRejected("tls_required", "x", Probe.config("x", Map.of()));

@@ -78,7 +78,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void removingAThrottleClearsTheBacklog() {
+    void removingABandwidthLimitStopsQueuedFramesFromDelayingNewOnes() {
         network.narrow(0, 1, 1);
         send(100_000);
         pass(1_000);
@@ -88,7 +88,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void healingTheNetworkClearsTheBacklog() {
+    void healingTheNetworkStopsQueuedFramesFromDelayingNewOnes() {
         network.narrow(0, 1, 1);
         send(100_000);
         pass(1_000);

@@ -160,7 +160,7 @@ class SnapshotsOnSimDiskTest {
     }
 
     @Test
-    void aFlippedBitOfASnapshotAtRestIsNoticed() {
+    void readingASnapshotFileWithAFlippedBitFailsAndReportsTheFile() {
         take(OLD);
         String file = disk.damage().files().getFirst();
         disk.damage().flip(file, 3 * CHUNK, 5);

@@ -171,7 +171,7 @@ final class BrokenLogsTest {
     }
 
     @Test
-    void eachDefectFailsItsContractTest() {
+    void eachDeliberatelyBrokenLogStoreFailsTheMatchingContractTest() {
         Map<Class<? extends LogStoreContract>, String> flaws = new LinkedHashMap<>();
         flaws.put(Lazy.class, "syncedWritesSurviveACrash");
         flaws.put(Careless.class, "refusesToOpenTheLogOfAnotherNodeOrCluster");

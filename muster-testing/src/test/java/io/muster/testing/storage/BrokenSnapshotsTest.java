@@ -160,7 +160,7 @@ final class BrokenSnapshotsTest {
     }
 
     @Test
-    void eachDefectFailsItsContractTest() {
+    void eachDeliberatelyBrokenSnapshotStoreFailsTheMatchingContractTest() {
         Map<Class<? extends SnapshotStoreContract>, String> flaws = new LinkedHashMap<>();
         flaws.put(Forgetful.class, "onlyCommittedSnapshotsSurviveACrash");
         flaws.put(Careless.class, "refusesToOpenTheSnapshotsOfAnotherCluster");

@@ -20,7 +20,10 @@ public record Absence(String node, int writes) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String SNAPSHOT = "fetched a snapshot of group ";
     private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
-    /** The number of acknowledged writes to wait for at a time. Each such wait has its own timeout. */
+    /**
+     * The test waits for client writes in batches of this size while the node is stopped. Each batch has its own
+     * timeout.
+     */
     private static final int PART = 100;
 
     @Override

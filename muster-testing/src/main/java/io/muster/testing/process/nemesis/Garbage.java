@@ -105,7 +105,7 @@ public record Garbage(int silent) implements Nemesis {
         return all;
     }
 
-    /** Returns a valid handshake of a different cluster. */
+    /** Returns a well-formed handshake frame that claims to come from a node of another cluster. */
     private static byte[] hello() {
         Hello hello = new Hello(
                 WireVersion.MIN,

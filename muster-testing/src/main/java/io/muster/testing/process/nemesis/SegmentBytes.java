@@ -51,7 +51,10 @@ final class SegmentBytes {
         return file;
     }
 
-    /** Returns the offset of a non-zero byte near the given fraction of the log. */
+    /**
+     * Returns the offset of a non-zero byte in this log segment. {@code part} says roughly where: 0 is the start of the
+     * written records and 1 is their end.
+     */
     int used(double part) {
         int end = end();
         int at = HEADER_BYTES + (int) ((end - 1 - HEADER_BYTES) * part);

@@ -12,7 +12,7 @@ public enum Target {
     LEADER,
     /** Any node except the leader. */
     FOLLOWER,
-    /** Any node. */
+    /** The fault may hit any node, whether leader or follower. */
     ANY;
 
     NodeProcess pick(Scene scene) {
@@ -29,7 +29,10 @@ public enum Target {
         return nodes.get(scene.random().nextInt(nodes.size()));
     }
 
-    /** Waits until the other nodes make progress, under a new leader if the victim was the leader. */
+    /**
+     * Waits until the cluster has acknowledged {@code WRITES} more writes while a fault affects the node {@code
+     * victim}. If {@code led} is true, that node was the leader, and the others must first elect a new one.
+     */
     static void awaitProgressWithout(Scene scene, NodeProcess victim, boolean led) {
         if (led) {
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
@@ -38,7 +41,7 @@ public enum Target {
         scene.progress().await(WRITES);
     }
 
-    /** Writes that must be acknowledged during a fault. */
+    /** The number of client writes that must succeed while a fault lasts, to show that the cluster stays available. */
     static final int WRITES = 20;
 
     String word() {
