@@ -34,8 +34,9 @@ public interface Administration {
     }
 
     /**
-     * Changes the membership of all groups of this node, in one step per group. {@linkplain #place Placed} shards
-     * follow by the planner, and a running node that holds one cannot be removed.
+     * Changes the membership of all groups of this node, in one step per group. Shards that are {@linkplain #place
+     * placed} on specific nodes are adjusted separately, by automatic placement. A running node that still holds such a
+     * shard cannot be removed.
      *
      * @param changes the changes, at most one per node
      * @param timeout the maximum time to wait
@@ -150,9 +151,10 @@ public interface Administration {
     void deleteGroup(String name, Duration timeout);
 
     /**
-     * Moves a shard to exactly the given nodes while it keeps serving. New nodes catch up as learners; one joint change
-     * then gives them the vote and removes the others, which free the shard's heap and disk. The planner of the shards
-     * calls this method, and later undoes a placement that breaks its rules.
+     * Moves a shard (a Raft group that holds part of a service's data) to exactly the given nodes while it keeps
+     * serving. New nodes first catch up as learners. One joint configuration change then makes them voters and removes
+     * the other nodes, which discard their copies. Automatic shard placement also calls this method, and later undoes a
+     * manual move that violates its placement rules.
      *
      * @param group the name of a shard, such as {@code muster-shard-3}
      * @param nodes the ids of members that are not witnesses; at least one
@@ -292,7 +294,7 @@ public interface Administration {
      * @param entries the entries, in order
      */
     record LogPage(long firstIndex, long lastIndex, long commitIndex, List<LogEntry> entries) {
-        /** Copies the list. */
+        /** Creates a page with an unmodifiable copy of {@code entries}. */
         public LogPage {
             entries = List.copyOf(entries);
         }

@@ -29,7 +29,8 @@ public interface ApplyContext {
     }
 
     /**
-     * Returns the {@linkplain #recovery() number of the recovery} that precedes a term.
+     * Returns the {@linkplain #recovery() recovery number} that a Raft term contains. It identifies the group's last
+     * restore from a backup, or forced new cluster, before that term.
      *
      * @param term a term of a group
      * @return the number, which is the term without its lowest 20 bits

@@ -31,7 +31,7 @@ public record Backup(
         String description,
         boolean compressed,
         boolean encrypted) {
-    /** Copies the list. */
+    /** Creates an instance with an unmodifiable copy of {@code groups}. */
     public Backup {
         groups = List.copyOf(groups);
     }

@@ -12,7 +12,10 @@ public class BackupException extends MusterException {
         FAILED("MUSTER-0750"),
         /** The data is not a complete and intact backup. */
         DAMAGED("MUSTER-0751"),
-        /** The group, node or directory does not permit the operation. */
+        /**
+         * The snapshot, backup or restore is not possible as requested. For example, the group cannot be snapshotted,
+         * or no key decrypts the backup.
+         */
         REFUSED("MUSTER-0752");
 
         private final String code;

@@ -28,7 +28,10 @@ final class BackupFiles {
     private static final Pattern COMPLETE = Pattern.compile("muster-\\d{8}T\\d{6}\\.\\d{3}Z\\.backup");
     private static final Pattern PARTIAL = Pattern.compile("muster-\\d+\\.backup\\.tmp");
 
-    /** A partial file that is this much older than a complete one was left by a crash. */
+    /**
+     * How much older than the newest backup a partial backup file must be before it is deleted as the leftover of a
+     * crash.
+     */
     private static final Duration ABANDONED = Duration.ofDays(1);
 
     private BackupFiles() {}
@@ -70,8 +73,8 @@ final class BackupFiles {
     }
 
     /**
-     * Deletes old and abandoned backups. The new file stays even if another node's clock has given an older one a later
-     * name.
+     * Deletes all but the newest {@code keep} backups, and partial files left by a crash. {@code fresh}, the backup
+     * just written, is always kept, even if clock skew has put a later timestamp in an older file's name.
      */
     private static void prune(Path directory, int keep, Path fresh) {
         try (Stream<Path> listing = Files.list(directory)) {

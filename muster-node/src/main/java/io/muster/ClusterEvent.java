@@ -73,7 +73,7 @@ public sealed interface ClusterEvent {
      */
     record ConfigurationChanged(String group, long term, String node, List<String> voters, List<String> learners)
             implements ClusterEvent {
-        /** Copies the lists. */
+        /** Creates an instance with unmodifiable copies of {@code voters} and {@code learners}. */
         public ConfigurationChanged {
             voters = List.copyOf(voters);
             learners = List.copyOf(learners);
@@ -175,7 +175,7 @@ public sealed interface ClusterEvent {
      * @param labels its new labels
      */
     record MemberUpdated(String group, long term, String node, Set<String> labels) implements ClusterEvent {
-        /** Copies the labels. */
+        /** Creates an instance with an unmodifiable copy of {@code labels}. */
         public MemberUpdated {
             labels = Collections.unmodifiableSet(new TreeSet<>(labels));
         }
@@ -267,7 +267,10 @@ public sealed interface ClusterEvent {
      */
     record Custom(String group, long term, String node, String name, Map<String, String> fields)
             implements ClusterEvent {
-        /** Checks the limits and copies the fields. */
+        /**
+         * Checks the event's name and the number and total length of its fields, and makes an unmodifiable copy of the
+         * fields.
+         */
         public Custom {
             if (!name.matches("[\\w.-]{1,64}")) {
                 throw new IllegalArgumentException(
@@ -328,7 +331,7 @@ public sealed interface ClusterEvent {
      */
     record Diverged(String group, long term, String node, long index, String method, List<String> members)
             implements ClusterEvent {
-        /** Copies the list. */
+        /** Creates an instance with an unmodifiable copy of {@code members}. */
         public Diverged {
             members = List.copyOf(members);
         }

@@ -78,7 +78,7 @@ public record ClusterStatus(
         HALTED
     }
 
-    /** Copies the members. */
+    /** Creates an instance with an unmodifiable copy of {@code members}. */
     public ClusterStatus {
         members = List.copyOf(members);
     }

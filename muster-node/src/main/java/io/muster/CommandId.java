@@ -10,7 +10,7 @@ import java.io.Serializable;
  * @param sequence number of the call in its session, from 1
  */
 public record CommandId(long session, long sequence) implements Serializable {
-    /** Checks that both numbers are positive. */
+    /** Checks that the session id and the sequence number are positive. */
     public CommandId {
         if (session < 1 || sequence < 1) {
             throw new IllegalArgumentException(

@@ -78,7 +78,7 @@ public interface Conditions {
     CompletableFuture<String> offline();
 
     /**
-     * {@return the conditions on the reachability of another member}
+     * {@return an object for waiting until another member becomes reachable or unreachable}
      *
      * @param id the node id; the node need not be a member yet
      */
@@ -97,12 +97,13 @@ public interface Conditions {
      */
     Count members(Predicate<? super Member> wanted);
 
-    /** {@return the conditions on the commit index known to this node} */
+    /** {@return an object for waiting until this node knows a given log index to be committed} */
     Position committed();
 
     /**
-     * Returns the conditions on this node's applied index. For a single read, prefer {@link Group#whenApplied}, which
-     * is faster, or a {@link io.muster.read.ClientSession}, which tracks indexes automatically.
+     * Returns an object for waiting until this node has applied a given log index. For a single read, prefer {@link
+     * Group#whenApplied}, which is faster, or a {@link io.muster.read.ClientSession}, which tracks indexes
+     * automatically.
      *
      * @return the conditions
      */
@@ -126,7 +127,10 @@ public interface Conditions {
         CompletableFuture<String> offline();
     }
 
-    /** Conditions on the number of matching members. */
+    /**
+     * Provides futures that complete when the number of reachable members that match a predicate reaches or falls below
+     * a threshold.
+     */
     interface Count {
         /**
          * Waits until at least {@code count} members match.
@@ -145,10 +149,10 @@ public interface Conditions {
         CompletableFuture<List<Member>> fewerThan(int count);
 
         /**
-         * Reports each time that {@link #atLeast} begins or ceases to hold. The observation ends when the node stops or
-         * the predicate throws.
+         * Notifies a listener whenever the number of matching members reaches {@code count} or falls below it again.
+         * The observation ends when the node stops or the predicate that selects the members throws.
          *
-         * @param count the least number, from 1
+         * @param count the threshold, at least 1
          * @param listener receives true and false in turn, one call at a time. If the condition holds already, the
          *     first call may be made on the calling thread
          * @return a handle that ends the observation
@@ -158,7 +162,7 @@ public interface Conditions {
         }
     }
 
-    /** Conditions on a log index that never decreases. */
+    /** Provides futures that complete when a growing log index, such as the applied index, reaches a given value. */
     interface Position {
         /**
          * Waits until the index reaches the given value.

@@ -127,7 +127,7 @@ public interface DataDirectory {
 
     /** The severity of a finding. */
     enum Meaning {
-        /** The node corrects this automatically at the next start. */
+        /** A problem that the node corrects automatically at its next start. */
         HARMLESS("no action needed; the next start corrects it"),
         /** A file is damaged, but the node does not need it. */
         SPARE("the node keeps its data; repair moves the file away"),
@@ -188,12 +188,15 @@ public interface DataDirectory {
      * @param groups the data kept for each group
      */
     record NewCluster(String clusterId, String formerId, List<Kept> groups) {
-        /** Copies the list. */
+        /** Creates a record with an unmodifiable copy of {@code groups}. */
         public NewCluster {
             groups = List.copyOf(groups);
         }
 
-        /** Returns a description of what may have been lost. */
+        /**
+         * Returns the ids of the new and the abandoned cluster, and each group's last entry, after which acknowledged
+         * writes may have been lost.
+         */
         @Override
         public String toString() {
             return "cluster " + clusterId + " was created from the data of this node alone; cluster " + formerId
@@ -228,7 +231,7 @@ public interface DataDirectory {
      *     node is ready
      */
     record Repair(List<Finding> findings, boolean rejoins, Optional<Path> aside) {
-        /** Copies the list. */
+        /** Creates an instance with an unmodifiable copy of {@code findings}. */
         public Repair {
             findings = List.copyOf(findings);
         }

@@ -24,7 +24,8 @@ public @interface Dropped {
     /**
      * The names under which the removed members were stored.
      *
-     * @return the simple names; {@code Class.field} for a state field whose name another field still has
+     * @return the simple names; use {@code Class.field} if another state field, such as an inherited one, still has the
+     *     same name
      */
     String[] value();
 }

@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
 @Target({ElementType.FIELD, ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Formerly {
     /**
-     * The earlier simple names. The first is written; all of them, and the current name, are read.
+     * The earlier simple names of the annotated element. Encoding uses the first of them. Decoding accepts any of them,
+     * as well as the current name.
      *
      * @return the names, starting with the original one
      */

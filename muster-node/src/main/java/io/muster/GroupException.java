@@ -17,9 +17,9 @@ public class GroupException extends MusterException {
     public enum Reason {
         /** The group was deleted, was never created, or is not yet known to this node. */
         GONE(false),
-        /** The group exists with a different kind. */
+        /** A group with this name already exists, but was created with a different kind of state machine. */
         OTHER_KIND(false),
-        /** The group is static, so it cannot be created or deleted. */
+        /** The group is registered at startup, so it cannot be created or deleted at run time. */
         FIXED(false),
         /** The limit {@code muster.limits.groups} is reached. Delete a group or raise the limit. */
         TOO_MANY(false),

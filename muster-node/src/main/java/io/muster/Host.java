@@ -32,7 +32,7 @@ public interface Host {
      */
     Thread start(String name, Runnable task);
 
-    /** {@return where Muster's services run their own work; applications do not need it} */
+    /** {@return the task runner for the background work of Muster's own services} Applications do not need it. */
     default SystemTasks system() {
         return SystemTasks.on(this);
     }

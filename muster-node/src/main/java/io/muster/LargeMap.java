@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeMap<K extends @Nullable Object, V extends @Nullable Object> extends AbstractMap<K, V> {
     /**
-     * The number of small maps. It is fixed, so that the iteration order depends only on the content and its history.
+     * The number of small hash maps over which the entries are spread. It is fixed, so that the iteration order depends
+     * only on the sequence of changes to the map.
      */
     private static final int PARTS = 1 << 12;
 
@@ -41,7 +42,10 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     private final Set<K> keys = new Keys();
     private @Nullable Map<K, V>[] parts = empty();
     private int size;
-    /** The latest frozen view. The reference is weak, so that copying ends when the reader drops the view. */
+    /**
+     * The view most recently returned by {@code freeze}. While it exists, writes first copy the affected entries into
+     * it. The reference is weak, so this copying stops once the view is no longer used.
+     */
     private WeakReference<@Nullable FrozenView<K, V>> frozenView = new WeakReference<>(null);
 
     /** Creates an empty map. */
@@ -71,7 +75,10 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         return now;
     }
 
-    /** Lets the frozen view copy one of the small maps before that map is modified. */
+    /**
+     * Copies a partition of this map into the view returned by {@code freeze}, if there is one and it lacks that
+     * partition. Must be called before the partition is modified.
+     */
     private void beforeChange(int part) {
         FrozenView<K, V> frozen = frozenView.get();
         if (frozen != null) {
@@ -187,7 +194,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** The entry set, which spans all parts. */
+    /** The live view of all entries of this map, as returned by {@code entrySet}. */
     private final class Entries extends AbstractSet<Entry<K, V>> {
         @Override
         public int size() {
@@ -216,7 +223,10 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** An iterator over all parts that preserves a frozen part before modifying it. */
+    /**
+     * An iterator over the entries of all the small maps that make up this map. Changes made through it do not affect a
+     * view returned by {@code freeze}.
+     */
     private final class Walk implements Iterator<Entry<K, V>> {
         private final @Nullable Map<K, V>[] walked = parts;
         private int next;
@@ -307,14 +317,18 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * A frozen view of the map. Each part is copied once, by the writer or the reader, whichever reaches it first, so a
-     * part is never read while it changes.
+     * An immutable view of the map as it was when {@code freeze} was called. Each partition of the map is copied once,
+     * just before it is first modified or first read through this view. The view therefore never reads a partition
+     * while it changes.
      */
     private static final class FrozenView<K extends @Nullable Object, V extends @Nullable Object>
             extends AbstractMap<K, V> {
         private final @Nullable Map<K, V>[] live;
         private final int size;
-        /** The copy of each small map, as alternating keys and values. Guarded by this view. */
+        /**
+         * This view's copy of each partition of the map, as alternating keys and values; null for a partition that has
+         * not been copied yet. Guarded by this view's monitor.
+         */
         private final @Nullable Object[] @Nullable [] kept = new @Nullable Object[PARTS][];
 
         FrozenView(@Nullable Map<K, V>[] live, int size) {

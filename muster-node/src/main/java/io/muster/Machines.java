@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param kinds the handler factory for each kind of group created at run time
  */
 record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<CommandHandler>> kinds) {
-    /** The name of the node's own group, which lists the groups created at run time. */
+    /** The reserved name of the internal Raft group that records which groups were created at run time. */
     private static final String RESERVED = "muster-groups";
 
     /**
@@ -44,7 +44,10 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
         return new Machines(handlers, factories);
     }
 
-    /** Returns these groups followed by those of the services, so that the first group is always the application's. */
+    /**
+     * Returns the command handlers by group name: first the application's, then those of the given services. If the
+     * application has no group, an empty default group comes first.
+     */
     Map<String, CommandHandler> with(Map<String, CommandHandler> services) {
         Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
         if (all.isEmpty()) {

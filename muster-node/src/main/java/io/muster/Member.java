@@ -45,11 +45,11 @@ public record Member(
 
     /** The replication state of a member. */
     public enum State {
-        /** This node. */
+        /** The member is the local node. */
         SELF,
         /** Reachable and close to the end of the leader's log. */
         SYNCED,
-        /** Reachable but behind. */
+        /** The member is reachable, but its log lags behind the leader's. */
         LAGGING,
         /** Silent for an election timeout. */
         UNREACHABLE,
@@ -57,7 +57,7 @@ public record Member(
         UNKNOWN
     }
 
-    /** Copies the labels. */
+    /** Creates an instance with an unmodifiable copy of {@code labels}. */
     public Member {
         labels = Set.copyOf(labels);
     }

@@ -16,7 +16,7 @@ public class MembershipException extends MusterException {
         PENDING,
         /** The node has not caught up. Wait, and check that it is reachable. */
         NOT_CAUGHT_UP,
-        /** Too few of the resulting voters are reachable. Restore them first. */
+        /** After the change, no majority of the voters would be reachable. Bring the unreachable voters back first. */
         NO_MAJORITY,
         /** The request is invalid and must be changed. */
         IMPOSSIBLE,

@@ -52,7 +52,9 @@ public record MusterConfig(
         Duration shutdownTimeout,
         Map<String, String> beans) {
 
-    /** Copies the bean values, sorted by key. */
+    /**
+     * Creates a configuration with a sorted copy of {@code beans}, the map of settings that have no dedicated accessor.
+     */
     public MusterConfig {
         beans = new MaskedValues(beans);
     }
@@ -90,7 +92,7 @@ public record MusterConfig(
     }
 
     /**
-     * Returns the value of a duration key that has no component in this record.
+     * Returns the value of a duration setting for which this class has no dedicated accessor.
      *
      * @param key from {@link ConfigKeys#named}
      * @return the value or the default; empty if the key is not set and its default depends on other values
@@ -100,7 +102,7 @@ public record MusterConfig(
     }
 
     /**
-     * Returns the value of a number, size or percentage key that has no component in this record.
+     * Returns the value of a number, size or percentage setting for which this class has no dedicated accessor.
      *
      * @param key from {@link ConfigKeys#named}
      * @return the value or the default; empty if the key is not set and its default depends on other values
@@ -110,7 +112,8 @@ public record MusterConfig(
     }
 
     /**
-     * Returns the value of a key that has no component in this record, such as the keys of the services.
+     * Returns the text of a setting for which this class has no dedicated accessor, such as a setting of one of
+     * Muster's services.
      *
      * @param key from {@link ConfigKeys#named}
      * @return the value or the default; empty if the key is not set and its default depends on other values
@@ -130,7 +133,7 @@ public record MusterConfig(
      * @param warnings the problems that are only logged
      */
     public record Reading(Optional<MusterConfig> config, List<Problem> errors, List<Problem> warnings) {
-        /** Copies the lists. */
+        /** Creates a result with unmodifiable copies of {@code errors} and {@code warnings}. */
         public Reading {
             errors = List.copyOf(errors);
             warnings = List.copyOf(warnings);
@@ -172,7 +175,7 @@ public record MusterConfig(
      * @param labels the labels of this node, visible to all members
      */
     public record Node(String id, String host, int port, String advertise, String clusterName, List<String> labels) {
-        /** Copies the labels. */
+        /** Creates an instance with an unmodifiable copy of {@code labels}. */
         public Node {
             labels = List.copyOf(labels);
         }
@@ -196,7 +199,7 @@ public record MusterConfig(
             Duration pollInterval,
             int bootstrapExpect,
             boolean otherDiscovery) {
-        /** Copies the list. */
+        /** Creates the settings with an unmodifiable copy of the peer list. */
         public Peers {
             list = List.copyOf(list);
         }
@@ -343,9 +346,12 @@ public record MusterConfig(
 
     /** When an append counts as durable. */
     public enum Fsync {
-        /** After an fsync, which all pending appends share. */
+        /** A write is acknowledged after an fsync. One fsync covers all pending appends (group commit). */
         GROUP,
-        /** Once written to the operating system. A power failure may lose acknowledged writes. */
+        /**
+         * A write is acknowledged once the operating system has it, without an fsync. A power failure may lose
+         * acknowledged writes.
+         */
         OS
     }
 
@@ -360,7 +366,7 @@ public record MusterConfig(
      */
     public record Storage(
             @Nullable Path dataDirectory, Fsync fsync, long segmentSize, int lowWatermark, List<String> retired) {
-        /** Copies the list. */
+        /** Creates an instance with an unmodifiable copy of {@code retired}. */
         public Storage {
             retired = List.copyOf(retired);
         }
@@ -422,11 +428,11 @@ public record MusterConfig(
 
     /** How REST requests and responses carry a {@link io.muster.read.ClientSession}. */
     public enum SessionText {
-        /** In the header {@code Muster-Session}. */
+        /** The client session is sent in the HTTP header {@code Muster-Session}. */
         HEADER,
-        /** In the cookie {@code Muster-Session}. */
+        /** The client session is sent in the cookie {@code Muster-Session}. */
         COOKIE,
-        /** Not at all: each request has its own session. */
+        /** The client session is not sent, so each REST request starts a new one. */
         OFF
     }
 
@@ -434,9 +440,15 @@ public record MusterConfig(
     public enum Readiness {
         /** The node has started, is in the committed configuration, and is neither halted nor stopping. */
         MEMBER,
-        /** The node has also heard from a leader with a quorum within 1.5 election timeouts. */
+        /**
+         * The node is ready if it satisfies {@code MEMBER} and, within the last 1.5 election timeouts, has heard from a
+         * leader that has a quorum.
+         */
         QUORUM,
-        /** The applied state has also caught up with the leader's commit index, within {@code max-lag}. */
+        /**
+         * The node is ready if it satisfies {@code QUORUM} and its applied state trails the leader's commit index by at
+         * most {@code max-lag}.
+         */
         CAUGHT_UP
     }
 

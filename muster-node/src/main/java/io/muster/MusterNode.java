@@ -496,7 +496,8 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds the groups of Muster's services, which follow the application's groups.
+         * Adds the Raft groups of Muster's built-in services, such as locks. They are registered after the
+         * application's groups.
          *
          * @param handlers creates the handler of each group from the validated configuration
          * @return this builder

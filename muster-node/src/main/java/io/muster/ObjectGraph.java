@@ -21,7 +21,10 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
 public @interface ObjectGraph {
-    /** {@return further classes, such as implementations of an interface, with the types of their fields} */
+    /**
+     * {@return additional classes that the object graph may contain, such as implementations of an interface} The types
+     * of their fields are allowed too.
+     */
     Class<?>[] allow() default {};
 
     /** {@return packages whose classes are all allowed, including those of their subpackages} */

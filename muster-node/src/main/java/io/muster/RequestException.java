@@ -12,17 +12,25 @@ public class RequestException extends MusterException {
 
     /** The cause of the failure. */
     public enum Reason {
-        /** The node is unknown or not connected, or this node is not running. Definite. */
+        /**
+         * The target node is unknown or not connected, or the local node is not running. The handler was not called.
+         */
         UNREACHABLE(Outcome.DEFINITE, true),
-        /** The node has no handler for the topic, or runs a release without requests. Definite. */
+        /**
+         * The target node has no handler for the topic, or runs a release that does not support requests. No handler
+         * was called.
+         */
         NOT_SERVED(Outcome.DEFINITE, true),
-        /** Too many requests to the node are open. Definite. */
+        /** Too many requests to the target node are awaiting a response. The handler was not called. */
         OVERLOADED(Outcome.DEFINITE, true),
-        /** The body exceeds the limit. Definite, and a retry fails in the same way. */
+        /** The request body is too large. The handler was not called, and a retry fails in the same way. */
         TOO_LARGE(Outcome.DEFINITE, false),
-        /** The timeout passed, the connection was lost or this node stopped before the response. Unknown. */
+        /**
+         * No response arrived because of a timeout, a lost connection or this node's shutdown. The handler may or may
+         * not have run.
+         */
         NO_RESPONSE(Outcome.UNKNOWN, true),
-        /** The handler failed, or its result could not be sent. Unknown. */
+        /** The handler failed, or its result could not be sent. The request may have taken effect. */
         HANDLER_FAILED(Outcome.UNKNOWN, false);
 
         private final Outcome outcome;

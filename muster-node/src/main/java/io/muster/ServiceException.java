@@ -8,21 +8,24 @@ public class ServiceException extends MusterException {
 
     private final Reason reason;
 
-    /** The kind of a refusal. The outcome is definite for all but {@link #UNKNOWN}. */
+    /** The reasons why a service call fails. Only after {@link #UNKNOWN} may the call have taken effect. */
     public enum Reason {
         /** An argument is not valid. */
         INVALID,
-        /** The named object does not exist. */
+        /** The target of the call, such as a workflow or a schedule, does not exist. */
         NOT_FOUND,
-        /** The call contradicts what is stored under the same name. */
+        /** The call conflicts with an existing item of the same name in the service. */
         CONFLICT,
-        /** The named object has ended. */
+        /** The target of the call, such as a subscription, has already ended or been closed. */
         CLOSED,
         /** The service cannot take the call now; a retry can succeed. */
         UNAVAILABLE,
         /** The call may have taken effect; a retry can succeed. */
         UNKNOWN,
-        /** The application or its configuration must change. */
+        /**
+         * The service is used incorrectly. The call cannot succeed until the application's code or configuration is
+         * changed.
+         */
         MISUSE
     }
 

@@ -16,9 +16,11 @@ public interface Subscriber {
     void notice(long index, Object notice);
 
     /**
-     * Reports that notices up to an index may have been missed, so the subscriber should read the state instead. This
-     * is always the first call. It is repeated after a snapshot was loaded, and when 10,000 notices were waiting for
-     * this subscriber. Every notice of a later entry follows, until the next reset.
+     * Reports that notices published by commands up to a log index may have been missed, so the subscriber should read
+     * the state instead. All notices of later entries are then delivered, until the next reset.
+     *
+     * <p>This is always the first call to a subscriber. It is called again after a snapshot is loaded, and whenever the
+     * subscriber falls 10,000 notices behind.
      *
      * @param index a log index that the local state includes
      */

@@ -21,7 +21,7 @@ public record WriteOptions(
     /** The maximum length of an idempotency key, in UTF-8 bytes. */
     public static final int KEY_BYTES_MAX = 255;
 
-    /** Checks the timeout and the length of the key. */
+    /** Checks that the timeout is positive and that the idempotency key, if any, has 1 to 255 bytes in UTF-8. */
     public WriteOptions {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("timeout " + timeout + " of a write: use a positive duration");

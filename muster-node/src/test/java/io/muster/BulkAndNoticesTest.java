@@ -70,7 +70,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void aBulkHasOneIndexAndAResultForEachCommand() throws Exception {
+    void aBulkWriteHasOneLogIndexAndAResultForEachCommand() throws Exception {
         Sum sum = new Sum();
         try (MusterNode node = builder().group("default", sum).start()) {
             Group group = node.group("default");
@@ -103,7 +103,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void aRejectedCommandPublishesNoNoticeAndDoesNotAffectItsBulk() throws Exception {
+    void aRejectedCommandInABulkWritePublishesNothingAndTheOtherCommandsStillApply() throws Exception {
         CommandHandler echo = (command, context) -> {
             context.publish(command.length);
             if (command.length == 0) {
@@ -175,7 +175,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void blockedApplicationGroupsDoNotDelayAService() throws Exception {
+    void blockedApplicationStateMachinesDoNotDelayWritesToAServiceGroup() throws Exception {
         CompletableFuture<byte[]> release = new CompletableFuture<>();
         BlockingQueue<String> blocked = new LinkedBlockingQueue<>();
         MusterNode.Builder builder = builder().group("muster-locks", new Sum());

@@ -261,7 +261,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void resultsCompareByContent() {
+    void commandResultsWithTheSameIndexAndBytesAreEqual() {
         CommandResult result = new CommandResult(5, new byte[] {1, 2});
         result.bytes()[0] = 9;
         assertEquals(new CommandResult(5, new byte[] {1, 2}), result);

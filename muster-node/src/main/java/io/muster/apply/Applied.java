@@ -6,7 +6,7 @@ import io.muster.raft.Entry;
 public final class Applied {
     private static final byte[] NOTHING = new byte[0];
 
-    /** The kinds of result. */
+    /** The possible outcomes of applying a log entry. */
     public enum Kind {
         /** This entry applied the command and produced the result. */
         RESULT(1),
@@ -21,7 +21,8 @@ public final class Applied {
          */
         SESSION_UNKNOWN(4),
         /**
-         * The session has evicted this sequence number. This entry did not apply the command; an earlier one may have.
+         * The command was skipped because its client session no longer stores a result for its sequence number. An
+         * earlier log entry may have applied it.
          */
         STALE(5),
         /** The command was not applied because its idempotency key was already used for a different command. */

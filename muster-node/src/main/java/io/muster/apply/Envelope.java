@@ -83,7 +83,7 @@ public final class Envelope {
      *
      * @param millis the leader's time, in milliseconds since the epoch
      * @param id the command id, which is the same for all retries
-     * @param ackBelow the client has received the results of all lower sequence numbers
+     * @param ackBelow the sequence number below which the client has received all results
      * @param key idempotency key, null for none
      * @param bytes the command itself
      * @param bulk whether the bytes hold several commands
@@ -153,10 +153,10 @@ public final class Envelope {
     /**
      * Creates the envelope that opens or renews a session. Repeating it is harmless.
      *
-     * <p>An evicted session is never reopened, however late a duplicate OPEN arrives, because a duplicate command would
-     * then be applied again. Replicas detect this by {@code chosenAt}: after an eviction, they refuse every session
-     * whose {@code chosenAt} is not higher. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore draws
-     * another id and a newer index, preferably that of the answer.
+     * <p>An evicted session is never reopened, however late a duplicate of this envelope arrives, because a duplicate
+     * command would then be applied again. To ensure this, replicas refuse a new session unless its {@code chosenAt}
+     * exceeds that of every evicted session. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore retries
+     * with another session id and a newer index, preferably the index of that result.
      *
      * @param session the positive session id, which the client chose at random
      * @param timeoutMillis the idle time after which it may expire, in log time

@@ -43,7 +43,10 @@ final class IdempotencyKeys {
 
     private final long bytesMax;
     private final Map<String, KeyEntry> keys = new HashMap<>();
-    /** The keys by the index of their first use, which is the order of eviction. */
+    /**
+     * The idempotency keys, ordered by the log index of the command that first used each. They are evicted in this
+     * order.
+     */
     private final Results<KeyEntry> order = new Results<>();
 
     private long bytes;

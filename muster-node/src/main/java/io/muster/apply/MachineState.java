@@ -28,7 +28,10 @@ sealed interface MachineState {
 
     void load(InputStream in);
 
-    /** Returns a canonical digest of the state, or 0 unless the state is saved from the machine's fields. */
+    /**
+     * Returns a hash of the state machine's fields that is equal for equal states. Returns 0 if snapshots are not taken
+     * automatically from those fields.
+     */
     default long digest() {
         return 0;
     }

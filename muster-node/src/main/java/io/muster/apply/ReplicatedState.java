@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to its caller. After a failure, an instance rejects all calls.
  */
 public final class ReplicatedState {
-    /** Separates the name of a group from the number that distinguishes it from earlier groups with that name. */
+    /**
+     * The separator in an internal group name such as {@code orders#7}. The number distinguishes the group from deleted
+     * groups that had the same name.
+     */
     public static final char SUFFIX = '#';
 
     private static final byte[] NO_HASH = new byte[0];
@@ -53,7 +56,7 @@ public final class ReplicatedState {
     private @Nullable String halted;
 
     /**
-     * Creates an empty state with the default limits.
+     * Creates the empty state of a group, with the default limits on stored sessions, results and idempotency keys.
      *
      * @param group the group name. If a deleted group may have had the same name, it ends in {@link #SUFFIX} and a
      *     number, so that this group generates different UUIDs and rejects the old group's snapshots

@@ -28,7 +28,7 @@ final class Results<T> {
         return size;
     }
 
-    /** Returns the value with the lowest number, or null if there is none. */
+    /** Returns the value with the lowest key, such as a sequence number, or null if this ring buffer is empty. */
     @Nullable
     T first() {
         return size == 0 ? null : results[first];
@@ -48,7 +48,7 @@ final class Results<T> {
         return rank < size && numbers[slot(rank)] == number ? results[slot(rank)] : null;
     }
 
-    /** Stores a value under a number, and returns the previous value or null. */
+    /** Stores a value under a key, such as a sequence number, and returns the previous value or null. */
     @Nullable
     T put(long number, T result) {
         int rank = rank(number);
@@ -70,7 +70,9 @@ final class Results<T> {
         return null;
     }
 
-    /** Removes and returns the value stored under a number, or returns null if there is none. */
+    /**
+     * Removes and returns the value stored under a key, such as a sequence number, or returns null if there is none.
+     */
     @Nullable
     T remove(long number) {
         T dropped = find(number);
@@ -84,7 +86,9 @@ final class Results<T> {
         return dropped;
     }
 
-    /** Removes and returns the value with the lowest number. The buffer must not be empty. */
+    /**
+     * Removes and returns the value with the lowest key, such as a sequence number. This ring buffer must not be empty.
+     */
     T removeFirst() {
         T dropped = results[first];
         if (size == 0 || dropped == null) {
@@ -106,7 +110,7 @@ final class Results<T> {
         return copy;
     }
 
-    /** Visits all results, by ascending number. */
+    /** Visits all stored values in ascending order of their keys. */
     void forEach(Visitor<T> visitor) {
         for (int i = 0; i < size; i++) {
             T result = results[slot(i)];
@@ -121,7 +125,7 @@ final class Results<T> {
         void visit(long number, T result);
     }
 
-    /** Returns how many stored numbers are lower than the given one. */
+    /** Returns how many keys in this ring buffer are lower than the given key. */
     private int rank(long number) {
         if (size == 0 || number > numbers[slot(size - 1)]) {
             return size;

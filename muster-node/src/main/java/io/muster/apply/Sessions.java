@@ -107,8 +107,9 @@ final class Sessions {
     }
 
     /**
-     * Opens or renews a session. Returns false if the session may have been evicted before, or if the commit index that
-     * its client claims to know is not below {@code index}.
+     * Opens or renews a client session, and returns whether it is now open. The command carries the commit index at
+     * which the client chose the session id. A new session is refused if that index is so old that the session may
+     * already have been evicted, or if it is not below {@code index}, the command's own log index.
      */
     boolean open(Envelope.Open command, long index, long now) {
         long timeoutMillis = command.timeoutMillis();
@@ -131,8 +132,8 @@ final class Sessions {
     }
 
     /**
-     * Finds the session of a command and marks it active. An overdue session that was not swept yet is accepted,
-     * because its results are still correct.
+     * Returns the session with the given id and renews its expiry, or returns null if there is none. A session that has
+     * expired but was not yet removed is still returned, because its stored results remain correct.
      */
     @Nullable
     Session active(long id, long now) {

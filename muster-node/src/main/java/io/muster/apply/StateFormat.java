@@ -42,12 +42,12 @@ final class StateFormat {
 
     private StateFormat() {}
 
-    /** Reads the state of a handler. */
+    /** Reads the application's state from its section of a snapshot. */
     interface Loader {
         void load(InputStream in) throws IOException;
     }
 
-    /** Writes the sections to a stream. */
+    /** Writes the named sections of a snapshot to a stream. */
     static final class Writer {
         private final Packer out;
 
@@ -80,7 +80,7 @@ final class StateFormat {
         }
     }
 
-    /** Reads the sections from a stream. */
+    /** Reads the named sections of a snapshot from a stream. */
     static final class Reader {
         private final Unpacker in;
         private String section = "its beginning";

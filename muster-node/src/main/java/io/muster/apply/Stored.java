@@ -12,7 +12,7 @@ import io.muster.codec.Unpacker;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Stored(Applied.Kind kind, long index, byte[] result) {
-    /** The estimated bytes of one result, besides its content. */
+    /** The estimated heap bytes that a stored command result needs in addition to its content. */
     private static final int OVERHEAD = 96;
 
     int bytes() {

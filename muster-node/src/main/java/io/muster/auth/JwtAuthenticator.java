@@ -112,7 +112,7 @@ final class JwtAuthenticator implements PeerAuthenticator {
         }
     }
 
-    /** Returns the problems of files that could not be reloaded. */
+    /** Returns a warning for each key, token or revocation file that could not be reloaded. */
     Stream<String> warnings() {
         return Stream.of(verifier.warning(), token.warning(), revoked == null ? null : revoked.warning())
                 .filter(Objects::nonNull);

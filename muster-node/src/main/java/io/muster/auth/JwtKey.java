@@ -170,7 +170,10 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
         return keys;
     }
 
-    /** Recognizes the start of PEM, JSON, or an X.509 or PKCS #1 structure in base64. */
+    /**
+     * Returns whether a line is the Base64 encoding of something that starts like a key in PEM, JSON, X.509 or PKCS #1
+     * format.
+     */
     private static boolean isEncodedKey(String line) {
         return line.matches("[\\w+/-]{24}.*")
                 && new String(base64(line.substring(0, 24)), ISO_8859_1)

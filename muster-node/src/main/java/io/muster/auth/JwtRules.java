@@ -22,7 +22,10 @@ public record JwtRules(
         @Nullable Duration maxLifetime,
         @Nullable Duration maxAge,
         boolean allowNonExpiring) {
-    /** How far the issuer's clock may be ahead. An expiry has no such tolerance. */
+    /**
+     * How far in the future a token's start time may be, to allow for an issuer whose clock is ahead. The expiry time
+     * is checked without such a tolerance.
+     */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
     private static final double SECONDS_MAX = 253_402_300_800.0; // the year 10000
@@ -33,7 +36,10 @@ public record JwtRules(
         audiences = List.copyOf(audiences);
     }
 
-    /** Returns rules that require an expiry, and one of the issuers and audiences unless their list is empty. */
+    /**
+     * Returns rules that require a token to have an expiry time, one of the given issuers and one of the given
+     * audiences. An empty list accepts any issuer or audience.
+     */
     public static JwtRules of(List<String> issuers, List<String> audiences) {
         return new JwtRules(issuers, audiences, null, null, false);
     }

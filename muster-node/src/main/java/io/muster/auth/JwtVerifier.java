@@ -51,7 +51,7 @@ public final class JwtVerifier {
     private final JwtRules rules;
 
     /**
-     * Reads the keys.
+     * Creates a verifier and loads its signature verification keys from a file.
      *
      * @param key the configuration key that names the file, for messages
      * @param keys a file of PEM public keys or certificates, a JWK set, or HMAC secrets, one on each line

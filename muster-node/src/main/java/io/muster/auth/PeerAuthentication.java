@@ -40,7 +40,8 @@ public final class PeerAuthentication {
     private volatile long unverified;
 
     /**
-     * Reads the configured files, and starts to collect this node's tickets.
+     * Sets up the JWT authenticator, if configured, and the custom ones. Starts loading the credentials (tickets) that
+     * this node presents to peers.
      *
      * @param context runs a task on the calling thread, in the application's context
      */
@@ -100,7 +101,10 @@ public final class PeerAuthentication {
         return required;
     }
 
-    /** Returns this node's tickets, the same instance until they change; null until they are first collected. */
+    /**
+     * Returns the credentials (tickets) that this node presents to peers, or null if they have not been loaded yet. The
+     * same instance is returned until they change.
+     */
     public @Nullable Tickets own() {
         return own;
     }
@@ -114,8 +118,8 @@ public final class PeerAuthentication {
     }
 
     /**
-     * Renews and verifies this node's own tickets without blocking. Call it after {@link TicketHolder#poll} on every
-     * connection, because it also discards checks that were not polled.
+     * Renews and verifies this node's own authentication tickets without blocking. It also discards the periodic checks
+     * of peers' tickets that no connection has polled, so first call {@link TicketHolder#poll} for every connection.
      */
     public void poll(long now) {
         if (loading.state() == Future.State.SUCCESS && !loading.resultNow().equals(own)) {

@@ -42,7 +42,10 @@ final class ReloadedFile<T> {
         this.content = read(null);
     }
 
-    /** Returns the parsed content, after reloading the file if it was last read 200 ms ago or earlier. */
+    /**
+     * Returns the parsed content of the file. Rereads the file first if at least 200 ms have passed since the last
+     * read.
+     */
     T get() {
         if (System.nanoTime() - readAt >= PAUSE_NANOS) {
             reload();

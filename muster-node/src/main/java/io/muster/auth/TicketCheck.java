@@ -67,7 +67,10 @@ final class TicketCheck {
         return verdict != null;
     }
 
-    /** Returns the verdict, or a refusal if there is none yet or it has expired. */
+    /**
+     * Returns the authenticators' latest decision on the node's credentials. Returns a refusal if they have not decided
+     * yet, or if their acceptance has expired.
+     */
     Verdict verdict() {
         Verdict last = verdict;
         if (last instanceof Accepted accepted && !clock.instant().isBefore(accepted.expiry())) {

@@ -45,9 +45,9 @@ final class TicketChecks {
     }
 
     /**
-     * Registers the check whose verdict {@link #accepted} reports for a node. If the node already has a registered
-     * check, that one stays unless {@code renewal} is true, its credentials are invalid, or it has not been polled
-     * recently.
+     * Makes {@code check}, a periodic verification of a node's credentials, the one that {@link #accepted} consults for
+     * that node. An existing check is replaced only if {@code renewal} is true, or if that check is no longer valid or
+     * was not polled recently.
      */
     void publish(TicketCheck check, boolean renewal) {
         byNode.merge(

@@ -28,7 +28,10 @@ public final class TicketHolder {
         return current.tickets().nodeId();
     }
 
-    /** Starts verifying renewed tickets of the same node. Valid tickets stay in force until these are accepted. */
+    /**
+     * Starts verifying new authentication tickets from the same peer. Its previous tickets, while valid, stay in force
+     * until the new ones are accepted.
+     */
     public void renew(Tickets tickets, long now) {
         adopt();
         latest = checks.of(tickets, now);
@@ -58,14 +61,17 @@ public final class TicketHolder {
         }
     }
 
-    /** Returns why the newest tickets are not valid; null if they are, or are not checked yet. */
+    /**
+     * Returns why the peer's most recent authentication tickets were rejected, or null if they were accepted or have
+     * not been checked yet.
+     */
     public @Nullable String refusal() {
         return latest.isDecided() && latest.verdict() instanceof Refused refused
                 ? LinkFrames.printable(refused.reason())
                 : null;
     }
 
-    /** Returns a future that completes when the newest tickets have a verdict. */
+    /** Returns a future that completes when the peer's most recent authentication tickets have been checked. */
     public CompletableFuture<?> decided() {
         return latest.running();
     }

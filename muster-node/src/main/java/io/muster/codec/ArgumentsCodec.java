@@ -121,7 +121,10 @@ public final class ArgumentsCodec {
         return sensitiveFields.isEmpty() ? List.of() : JsonView.secretsOf(view -> tree(encoded, view, Masks.NONE));
     }
 
-    /** Returns an {@link Excerpt} of decoded arguments by parameter name. */
+    /**
+     * Returns the arguments for display, keyed by parameter name. Large values are shortened and sensitive ones are
+     * masked; see {@link Excerpt}.
+     */
     public Map<String, @Nullable Object> excerpt(@Nullable Object[] arguments) {
         Excerpt excerpt = new Excerpt(Excerpt.COMMAND_ELEMENTS);
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();

@@ -72,7 +72,8 @@ final class ClassShapes {
     }
 
     /**
-     * Completes the shape of a class that is decoded like a record, through a constructor that takes all its fields.
+     * Finishes building the codec of a class that is decoded like a record, through a constructor that takes all its
+     * fields.
      */
     private Shape<Object> construct(Resolved type, Place place, RecordShape shape) {
         Class<?> raw = type.raw();

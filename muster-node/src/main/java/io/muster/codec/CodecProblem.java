@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record CodecProblem(Kind kind, String path, String reason, String advice) {
 
-    /** The rule that is broken. */
+    /** The reasons why no codec can be built for a type. */
     public enum Kind {
         /** The class cannot be encoded, such as a resource, a thread or an unsupported JDK type. */
         NOT_ENCODABLE,

@@ -127,7 +127,7 @@ public final class Codecs {
     /**
      * Like {@link #arguments(Type[], String[], String)}, but also honors {@link io.muster.Sensitive} on parameters.
      *
-     * @param where the stored name of the method, which the descriptions of sensitive parameters refer to
+     * @param where the method's name in stored data, which also identifies its sensitive parameters
      */
     public ArgumentsCodec arguments(Method method, Type[] types, String[] names, String where) {
         BitSet sensitive = new BitSet();
@@ -154,9 +154,10 @@ public final class Codecs {
      * Returns the codec of a method's exceptions. Types that cannot be rebuilt are reported by {@link
      * FailureCodec#problems}.
      *
-     * <p>An exception is the replicated result of a write, and one with an unsupported field is stored as text. So that
-     * all releases store the same bytes, exceptions do not get the JSON types, matching constructors, {@code URI},
-     * {@code Currency}, {@code Locale} and {@code Date}.
+     * <p>An exception is the replicated result of a write, so all releases must encode it to the same bytes. Types that
+     * only later releases can encode therefore stay unsupported in its fields: types stored as JSON, classes that need
+     * an all-fields constructor, {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. An exception with an
+     * unsupported field is stored as text.
      *
      * @param declared the method's exception types, and other types that it is known to throw
      * @param where the method, for example {@code Stock.reserve}

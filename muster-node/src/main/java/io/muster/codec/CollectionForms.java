@@ -52,7 +52,7 @@ final class CollectionForms {
         }
     };
 
-    /** The comparator of a sorted collection. */
+    /** The kinds of comparator that a snapshot distinguishes for a sorted collection. */
     private enum Order {
         NATURAL("", null),
         REVERSED("-reversed", Collections.reverseOrder()),

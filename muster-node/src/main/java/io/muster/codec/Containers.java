@@ -98,7 +98,7 @@ final class Containers {
     enum Trait {
         /** The declared type defines an element order, so the digest depends on that order. */
         ORDERED,
-        /** Elements or keys are compared with each other, and never null. */
+        /** The container sorts its elements or keys, so they must be comparable and not null. */
         SORTED,
         /** Neither elements nor keys nor values may be null. */
         NO_NULLS

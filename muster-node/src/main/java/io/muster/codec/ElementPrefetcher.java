@@ -27,7 +27,10 @@ final class ElementPrefetcher {
         begins = new int[sorted];
     }
 
-    /** Adds an element, and returns whether the batch is full. */
+    /**
+     * Adds a collection element to the batch that will be prefetched into the CPU cache, and returns whether that batch
+     * is now full.
+     */
     boolean add(@Nullable Object element) {
         gathered[size++] = element;
         return size == gathered.length;

@@ -50,7 +50,10 @@ public final class Excerpt {
         return json(new Excerpt(COMMAND_ELEMENTS).tree(codec.shape(), command));
     }
 
-    /** Returns those fields of an object whose names, in the form {@code owner.field}, begin with a prefix. */
+    /**
+     * Returns the values of an object's state fields for display, shortened and with sensitive ones masked. The keys
+     * have the form {@code owner.field}, and only those that start with {@code prefix}, ignoring case, are included.
+     */
     public Map<String, @Nullable Object> fields(String owner, ObjectState state, Object instance, String prefix) {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (StateField field : state.fields()) {

@@ -88,7 +88,10 @@ public final class FailureCodec {
         return types;
     }
 
-    /** Returns warnings about types that decode as {@link UnknownFailure}, and about fields that are omitted. */
+    /**
+     * Returns a warning for each exception type that cannot be rebuilt and so decodes as {@link UnknownFailure}, and
+     * for each exception field that is not encoded.
+     */
     public List<CodecProblem> problems() {
         return problems;
     }

@@ -178,8 +178,8 @@ final class FailureType {
     }
 
     /**
-     * Reads the fields and builds the exception, or returns null if all constructors throw. Prefers the first
-     * constructor that reproduces the message, since others may compose their own.
+     * Decodes an exception's fields and recreates the exception, or returns null if all its constructors throw. A
+     * constructor may compose its own message, so the first one that yields exactly {@code message} is preferred.
      */
     @Nullable
     Throwable rebuild(@Nullable String message, Unpacker in) {

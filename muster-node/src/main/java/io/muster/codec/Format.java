@@ -14,7 +14,7 @@ enum Format {
     MAP,
     OTHER;
 
-    /** Returns the family of the first byte of a value. */
+    /** Returns the MessagePack type of a value that starts with the given byte. */
     static Format of(int first) {
         if (first <= 0x7f || first >= 0xe0) {
             return INTEGER;

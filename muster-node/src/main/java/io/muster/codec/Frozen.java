@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Frozen implements StateWriter {
     /**
-     * The minimum size of a collection whose encoding is deferred. A smaller one is encoded as fast as it is copied.
+     * The minimum number of elements for which a snapshot copies a collection's references and encodes them later.
+     * Encoding a smaller collection at once is just as fast.
      */
     static final int ELEMENTS_MIN = 1 << 10;
     /**
@@ -57,7 +58,10 @@ public final class Frozen implements StateWriter {
         return bytes > BYTES_MAX;
     }
 
-    /** Returns the number of bytes that were encoded while capturing the state, which excludes deferred collections. */
+    /**
+     * Returns the number of bytes that were encoded while capturing the state. Large collections that will be encoded
+     * later are not counted.
+     */
     long bytes() {
         return bytes;
     }
@@ -89,7 +93,10 @@ public final class Frozen implements StateWriter {
         out.flush();
     }
 
-    /** Buffers the parts that are encoded immediately. */
+    /**
+     * A stream that keeps in memory the bytes encoded while the state is being captured. It throws once they exceed
+     * {@code BYTES_MAX}.
+     */
     private final class Packed extends OutputStream {
         @Override
         public void write(int value) throws IOException {

@@ -23,7 +23,10 @@ final class JsonLibraries {
     private static final String JACKSON_3 = "tools.jackson.databind";
     private static final String JSONB = "jakarta.json.bind";
 
-    /** The cached bindings, keyed by the entry class of their library, because a mapper is expensive to create. */
+    /**
+     * The adapter for each JSON library, keyed by its {@code ObjectMapper} or {@code JsonbBuilder} class. Adapters are
+     * cached because mappers are expensive to create.
+     */
     private final Map<Class<?>, JsonBinding> made = new HashMap<>();
 
     /** A conversion that may throw whatever a library throws. */
@@ -63,7 +66,10 @@ final class JsonLibraries {
         return null;
     }
 
-    /** Returns the binding of a type, or null if the application has no JSON library. */
+    /**
+     * Returns an adapter to the JSON library that converts values of this type, or null if the application has no
+     * suitable library.
+     */
     @Nullable
     JsonBinding binding(Class<?> type, boolean prefersJsonb) throws Exception {
         if (isTree(type)) {

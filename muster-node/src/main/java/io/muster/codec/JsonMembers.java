@@ -54,7 +54,7 @@ final class JsonMembers {
         return !sets.isEmpty() && sets.contains(Masks.hash(name));
     }
 
-    /** Returns whether one of the classes has an annotation of JSON-B. */
+    /** Returns whether the type that is stored as JSON, or any class that it contains, has a JSON-B annotation. */
     boolean usesJsonb() {
         return usesJsonb;
     }

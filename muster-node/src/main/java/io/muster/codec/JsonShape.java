@@ -31,7 +31,10 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         }
     }
 
-    /** Returns the value of a JSON tree, or throws {@link IllegalArgumentException}. */
+    /**
+     * Converts a JSON tree to an object of this codec's type. Throws {@link IllegalArgumentException} if the JSON
+     * library rejects the tree.
+     */
     Object value(@Nullable Object tree) {
         try {
             return Objects.requireNonNull(binding.read(JsonText.write(tree), type), "null");

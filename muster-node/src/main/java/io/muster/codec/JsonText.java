@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * an {@code Integer} or a {@code Long} if they fit, and a {@code BigDecimal} otherwise.
  */
 public final class JsonText {
-    /** Bounds the digits and the exponent of a number, since arithmetic on it takes more than linear time. */
+    /**
+     * The maximum length and decimal exponent of a JSON number. They are limited because arithmetic on huge numbers
+     * takes more than linear time.
+     */
     private static final int DIGITS_MAX = 2_000;
 
     private static final Pattern LITERAL = Pattern.compile("true|false|null|-?\\d++(\\.\\d++)?([eE][-+]?\\d++)?");

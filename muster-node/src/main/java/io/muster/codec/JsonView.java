@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts values to trees for {@link JsonText}, and collects the texts that it masks. Used by one thread, once. */
 final class JsonView {
-    /** The member that names the variant of a sealed type. */
+    /** The name of the JSON property that gives the concrete subclass of a sealed type. */
     static final String TYPE = "@type";
 
-    /** The member that holds a variant without members of its own, such as an enum constant. */
+    /**
+     * The name of the JSON property that holds the value of a sealed type's subclass if that value is not a JSON
+     * object, as for an enum constant.
+     */
     static final String VALUE = "@value";
 
     /** The minimum length of a secret that is redacted from messages. Shorter strings match too often by chance. */

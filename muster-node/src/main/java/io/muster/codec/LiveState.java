@@ -55,7 +55,7 @@ public final class LiveState {
     }
 
     /**
-     * Writes the state.
+     * Writes the ids and current values of the object's state fields.
      *
      * @throws NotEncodableException if a value cannot be encoded
      */

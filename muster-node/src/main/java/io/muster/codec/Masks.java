@@ -36,7 +36,10 @@ final class Masks {
 
     private record Argument(String method, String name, String index, String count) {}
 
-    /** Parses descriptions from {@link #ofMember} and {@link #ofParameter}, and ignores those in an unknown format. */
+    /**
+     * Creates a matcher for sensitive fields and parameters from their descriptions, as returned by {@link #ofMember}
+     * and {@link #ofParameter}. Descriptions in an unknown format are ignored.
+     */
     Masks(Set<String> descriptions) {
         for (String description : descriptions) {
             List<String> words = List.of(description.split(" ", -1));
@@ -48,14 +51,18 @@ final class Masks {
         }
     }
 
-    /** Hashes a name, ignoring case and separators, because the naming strategy of a JSON library may change them. */
+    /**
+     * Hashes the name of a class, member or parameter. Case, underscores and hyphens are ignored, because a JSON
+     * library's naming strategy may change them.
+     */
     static String hash(String name) {
         String plain = name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
         return HexFormat.of().toHexDigits(plain.hashCode());
     }
 
     /**
-     * Returns the string that identifies a sensitive member by the hashed names of its class, itself and its siblings.
+     * Returns the stored description of a field whose value must be masked. It consists of the hashed names of the
+     * class, the field and the other fields of that class.
      */
     static String ofMember(String owner, String name, Collection<String> all) {
         return "m " + hash(owner) + " " + hash(name)
@@ -72,9 +79,9 @@ final class Masks {
     }
 
     /**
-     * Returns the names to hide among the members of one object.
+     * Returns those of an object's field names whose values are sensitive and must be masked.
      *
-     * @param owner the simple name of its class, or null if that is unknown
+     * @param owner the simple name of the object's class, or null if it is unknown
      */
     Set<String> hidden(@Nullable String owner, Collection<String> names) {
         if (members.isEmpty()) {

@@ -66,8 +66,8 @@ record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
     }
 
     /**
-     * Returns a factory that takes the field values in the given order. It overwrites any field that the constructor
-     * set to a different value, so that repeated decoding cannot alter the data.
+     * Returns a factory that calls this constructor, given the field values in the order of {@code order}. If the
+     * constructor changes a value, the factory sets the field back, so that decoding never alters the data.
      */
     Access.Factory factory(List<Field> order) {
         Access.Factory make = Access.factory(constructor);

@@ -50,7 +50,7 @@ final class Members {
         }
     }
 
-    /** The encoded form and the digest of a name. */
+    /** The precomputed MessagePack bytes and hash of a field's name. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Packed(byte[] bytes, long digest) {}
 
@@ -97,9 +97,9 @@ final class Members {
     }
 
     /**
-     * Writes all members.
+     * Encodes the fields or record components of {@code target} as a map from name to value.
      *
-     * @param initial a newly constructed instance, if the decoder will refill one
+     * @param initial a newly constructed instance, which shows the collections that the decoder will refill, or null
      */
     void write(Packer out, Object target, @Nullable Object initial) {
         Member[] present = present(target);
@@ -157,10 +157,12 @@ final class Members {
     }
 
     /**
-     * Reads all members in the bytes; {@link RemovedMembers} decides about unknown ones.
+     * Decodes the field values of an object. Stored fields that the class no longer has are passed to {@link
+     * RemovedMembers}, which may reject them.
      *
      * @param initial a newly constructed instance whose collections are refilled, or null
-     * @return one value per member; a missing member has its value in {@code initial}, or else is zero, null or empty
+     * @return one value per field; a field missing from the data takes its value from {@code initial}, or else is zero,
+     *     null or empty
      */
     @Nullable
     Object[] read(Unpacker in, @Nullable Object initial) {

@@ -69,12 +69,12 @@ public final class NotEncodableException extends RuntimeException {
         return path;
     }
 
-    /** Returns what is wrong. */
+    /** Returns why the type or value cannot be encoded. */
     public String reason() {
         return reason;
     }
 
-    /** Returns the remedy. */
+    /** Returns advice on how to make the type or value encodable. */
     public String advice() {
         return advice;
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance is confined to one thread and writes one value. Its content is undefined after an exception.
  */
 public final class Packer {
-    /** The maximum nesting of containers, which also detects cycles. */
+    /** The maximum nesting depth of arrays and maps. The limit also stops the encoding of cyclic values. */
     public static final int DEPTH_MAX = 64;
     /**
      * The maximum size of an encoded value. Shared references are written repeatedly, so a small graph may become
@@ -308,12 +308,12 @@ public final class Packer {
         return (int) bytes;
     }
 
-    /** Writes bytes. */
+    /** Writes a byte array as a MessagePack binary value. */
     public void binary(byte[] value) {
         binary(value, 0, value.length);
     }
 
-    /** Writes a part of an array as bytes. */
+    /** Writes a range of a byte array as a MessagePack binary value. */
     public void binary(byte[] value, int offset, int bytes) {
         if (bytes <= 0xff) {
             head8(0xc4, bytes);
@@ -422,7 +422,7 @@ public final class Packer {
         size += 8;
     }
 
-    /** Reserves buffer space. */
+    /** Makes room in the buffer for the given number of additional bytes. */
     void reserve(int bytes) {
         ensure(bytes);
     }

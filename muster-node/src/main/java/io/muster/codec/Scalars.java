@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The shapes of primitives, wrappers, strings, byte arrays and big numbers. {@link TimeScalars} covers java.time. */
 final class Scalars {
-    /** The shape of {@code void} and {@code Void}. */
+    /** The codec of {@code void} and {@code Void}, which accepts only null. */
     static final Shape<Object> NOTHING = new Scalar<>(
             (out, v) -> {
                 throw new NotEncodableException("", "a value where void is declared", "Return null");
@@ -28,12 +28,12 @@ final class Scalars {
 
     private Scalars() {}
 
-    /** Returns the shape of a scalar type, or null for another type. */
+    /** Returns the encoder and decoder of a scalar type, or null if the type is not a scalar. */
     static @Nullable Shape<?> of(Class<?> type) {
         return TABLE.get(type);
     }
 
-    /** Returns the class that a scalar shape stands for; for a primitive, its wrapper. */
+    /** Returns the class whose values a scalar codec encodes, or the wrapper class for a primitive type. */
     static Class<?> typeOf(Scalar<?> shape) {
         Object zero = shape.zero();
         if (zero != null) {

@@ -48,19 +48,23 @@ interface Shape<T> {
      */
     long digest(T value, int depth);
 
-    /** Returns whether values of this type are deeply immutable; {@code seen} ends the recursion. */
+    /**
+     * Returns whether values of this type are deeply immutable. {@code seen} holds the codecs already visited, so that
+     * the check terminates for recursive types.
+     */
     default boolean immutable(Set<Shape<?>> seen) {
         return false;
     }
 
-    /** Returns the default for a member that the stored data lacks. */
+    /** Returns the value that a field of this type gets if the encoded data lacks the field. */
     default @Nullable T missing() {
         return null;
     }
 
     /**
-     * Like {@link #take}, but fills {@code initial} if it is a modifiable collection. A collection that a constructor
-     * created thus keeps its class and comparator. Other objects are not modified.
+     * Decodes a value like {@link #take}, but into {@code initial} if that is a modifiable collection. A collection
+     * that a constructor created thus keeps its class and comparator. Any other {@code initial} object is left
+     * unchanged.
      */
     default @Nullable T refill(Unpacker in, @Nullable Object initial) {
         return take(in);

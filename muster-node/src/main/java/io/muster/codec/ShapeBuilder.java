@@ -47,7 +47,8 @@ final class ShapeBuilder {
     private final List<CodecProblem> problems = new ArrayList<>();
 
     /**
-     * The support for types that are stored as JSON, or null if only the types of {@link Codecs#original} are accepted.
+     * Builds the codecs of types that are stored as JSON. Null if this builder serves {@link Codecs#original}, which
+     * does not support such types.
      */
     private final @Nullable JsonTypes json;
 
@@ -64,7 +65,10 @@ final class ShapeBuilder {
         return json != null;
     }
 
-    /** Returns the shape of a member that is annotated with {@link StoredAsJson}, or null for any other member. */
+    /**
+     * Returns the JSON-based encoder and decoder of a field or record component annotated with {@link StoredAsJson}.
+     * Returns null for any other member.
+     */
     @Nullable
     Shape<Object> jsonShape(AnnotatedElement member, Type type, Resolved owner, String path) {
         if (json == null || !member.isAnnotationPresent(StoredAsJson.class)) {
@@ -87,7 +91,7 @@ final class ShapeBuilder {
         fresh.put(type, shape);
     }
 
-    /** Returns the shapes that this builder has registered, by type. */
+    /** Returns the codecs that this builder has created for classes, by type. */
     Map<Resolved, Shape<?>> fresh() {
         return fresh;
     }
@@ -99,14 +103,17 @@ final class ShapeBuilder {
         return BROKEN;
     }
 
-    /** Returns the shape of a declared type, with its variables resolved against {@code owner}. */
+    /**
+     * Returns the encoder and decoder of a declared type. Type variables are resolved against {@code owner}, the type
+     * that contains the declaration.
+     */
     Shape<Object> shape(Type type, @Nullable Resolved owner, String path) {
         return shape(type, owner, path, false);
     }
 
     /**
-     * Returns the shape of a field. The keys of a sorted collection need not be comparable here, because the owner's
-     * constructor can supply a comparator.
+     * Returns the encoder and decoder of a field's type. In a field, a sorted collection may have keys that are not
+     * {@code Comparable}, because the declaring class's constructor can supply a comparator.
      */
     Shape<Object> fieldShape(Type type, Resolved owner, String path) {
         return shape(type, owner, path, true);
@@ -145,7 +152,9 @@ final class ShapeBuilder {
         }
     }
 
-    /** Returns the shape of the type argument at the given index. */
+    /**
+     * Returns the encoder and decoder of a generic type's argument at the given index, such as a list's element type.
+     */
     private Shape<Object> argument(Resolved type, int index, Place place) {
         Resolved argument = type.arguments().get(index);
         checkOrder(argument, place);

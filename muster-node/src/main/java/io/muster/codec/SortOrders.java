@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * comparator, so the declared type decides what the reader creates.
  */
 final class SortOrders {
-    /** What a {@link Packer} does with a collection that would lose its order. */
+    /** What a {@link Packer} does with a sorted collection whose comparator would be lost in decoding. */
     enum Policy {
         /**
          * Writes the elements and accepts the loss of order. Used for command results, whose bytes must be the same in
          * every release.
          */
         IGNORE,
-        /** Throws {@link NotEncodableException}. */
+        /** Rejects a collection that would lose its sort order, by throwing {@link NotEncodableException}. */
         REFUSE,
         /**
          * Records the collection's class and comparator if they are standard ones, and otherwise throws. Used only for
@@ -55,9 +55,9 @@ final class SortOrders {
     }
 
     /**
-     * Returns whether the decoded copy of a sorted container would behave differently.
+     * Returns whether a sorted collection or map would lose its order or lookup rules if it were encoded and decoded.
      *
-     * @param initial the container that the reader will refill, if a constructor creates one
+     * @param initial the field's initial collection or map, which the decoder will refill, or null if there is none
      */
     static boolean lost(Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
         Comparator<?> own = comparator(value);

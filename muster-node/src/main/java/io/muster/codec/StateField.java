@@ -30,7 +30,10 @@ public final class StateField {
         return owner.current() + "." + names.current();
     }
 
-    /** Returns the field's id in snapshots and digests. A rename that is declared with {@code @Formerly} keeps it. */
+    /**
+     * Returns the id under which this field appears in snapshots and digests. The id does not change if the field is
+     * renamed with {@code @Formerly}.
+     */
     String storedId() {
         return storedId;
     }
@@ -67,9 +70,10 @@ public final class StateField {
     }
 
     /**
-     * Reads the value of the field, and refills its initial value where possible.
+     * Decodes this field's value and stores it in {@code instance}. Where possible, the content is copied into the
+     * object that the constructor created, instead of replacing that object.
      *
-     * @param initial the field's initial value, which a final field keeps if it can
+     * @param initial the value that the constructor gave the field
      */
     void read(Unpacker in, Object instance, @Nullable Object initial) {
         Object value = codec.refill(in, initial);

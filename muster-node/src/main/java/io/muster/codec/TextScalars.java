@@ -37,8 +37,8 @@ final class TextScalars {
     }
 
     /**
-     * Returns the shape of {@code Date}. It encodes like {@code Instant}, so that a field can change between the two
-     * types.
+     * Returns the codec of {@code Date}. It uses the same encoding as {@code Instant}, so that a field can change
+     * between the two types.
      */
     @SuppressWarnings("unchecked") // the shape of Instant
     private static Scalar<Date> date() {

@@ -122,7 +122,10 @@ public final class TypeCodec<T> {
         write(out, value, null);
     }
 
-    /** Appends the value of a field whose initial value is {@code initial}. */
+    /**
+     * Encodes the value of a field. {@code initial} is the value that the constructor gives the field; if it is a
+     * collection, the decoder refills it instead of creating one.
+     */
     void write(Packer out, @Nullable T value, @Nullable Object initial) {
         out.at(where);
         try {
@@ -155,7 +158,10 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Copies the content of {@code value} into {@code kept}, and returns false if that is not possible. */
+    /**
+     * Copies the content of a decoded value into {@code kept}, the object in a final field. Returns false if that is
+     * not possible.
+     */
     boolean move(T value, T kept) {
         return shape.move(value, kept);
     }

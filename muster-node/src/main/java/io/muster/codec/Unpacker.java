@@ -147,7 +147,10 @@ public final class Unpacker {
         return false;
     }
 
-    /** Returns the format of the byte at an offset from here, without reading it. */
+    /**
+     * Returns the MessagePack type of the value that starts {@code offset} bytes after the current position, without
+     * consuming anything.
+     */
     Format peek(int offset) {
         need(offset + 1L);
         return Format.of(bytes[at + offset] & 0xff);
@@ -259,7 +262,7 @@ public final class Unpacker {
         }
     }
 
-    /** Reads bytes. */
+    /** Reads a MessagePack binary value into a new array. */
     public byte[] binary() {
         int format = next();
         int length =

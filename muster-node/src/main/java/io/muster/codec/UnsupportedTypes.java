@@ -29,7 +29,10 @@ final class UnsupportedTypes {
         return name.startsWith("java.") || name.startsWith("javax.") || name.startsWith("jdk.");
     }
 
-    /** Returns why a type without a built-in shape is unsupported, or null if reflection may handle it. */
+    /**
+     * Returns why a class that has no built-in codec cannot be encoded, or null if its fields may be encoded by
+     * reflection.
+     */
     static @Nullable Refusal of(Class<?> type) {
         if (Throwable.class.isAssignableFrom(type)) {
             return closed(type, "Throw it, or pass its message; a value cannot hold a stack trace");

@@ -172,7 +172,10 @@ public final class UntypedJson {
         return readable ? text : BASE64 + Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** Converts the output of {@link #text} back to bytes. */
+    /**
+     * Reverses {@link #text}: decodes a string with the prefix {@code base64:} as Base64, and returns the UTF-8 bytes
+     * of any other.
+     */
     static byte[] bytes(String text) {
         return text.startsWith(BASE64)
                 ? Base64.getDecoder().decode(text.substring(BASE64.length()))

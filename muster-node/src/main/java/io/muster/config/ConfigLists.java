@@ -39,7 +39,10 @@ final class ConfigLists {
                 : null;
     }
 
-    /** Returns the elements that have keys of their own, each as it would be written on one line. */
+    /**
+     * Returns the elements of a list setting that are given as separate properties, such as {@code muster.peers[0]}.
+     * Each is converted to the form that it would have in a comma-separated value.
+     */
     static List<String> elements(
             ConfigKey<?> key, Collection<String> names, Function<String, @Nullable String> source) {
         List<String> all = new ArrayList<>(names);

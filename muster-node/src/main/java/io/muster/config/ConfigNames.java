@@ -45,7 +45,10 @@ final class ConfigNames {
 
     private static final String FILLERS =
             "(cluster|node|peer|shared|secondary|private|key|ca|pem|file|path|password|token|mode|enabled?|required)*";
-    /** The words of each key, which every unknown name is compared with. */
+    /**
+     * The name of each configuration key, split into words. Unknown names are compared with these words to detect
+     * misspellings.
+     */
     private static final Map<String, List<String>> KEY_WORDS =
             KeyCatalog.all().stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> words(key.name())));
 
@@ -54,8 +57,8 @@ final class ConfigNames {
             + ")+");
 
     /**
-     * The variables of the command-line tool, which are not reported as unknown keys. Some sources spell them with
-     * dots.
+     * The environment variables of Muster's command-line tool, which are not reported as unknown keys. Some
+     * configuration sources list them in lower case with dots, so both spellings are included.
      */
     private static final Set<String> COMMAND_LINE = Set.of("MUSTER_URL", "MUSTER_TOKEN", "muster.url", "muster.token");
 
@@ -71,9 +74,9 @@ final class ConfigNames {
     }
 
     /**
-     * Checks all names that are set.
+     * Reports configuration properties that are unknown {@code muster.*} keys or probable misspellings of known ones.
      *
-     * @param names the names, including those of the application and the platform
+     * @param names the names of all properties and variables that are set, including those unrelated to Muster
      */
     void check(Collection<String> names) {
         boolean warn = values.choice(RuntimeKeys.CONFIG_UNKNOWN).equals("warn");
@@ -234,7 +237,10 @@ final class ConfigNames {
                 .orElse(null);
     }
 
-    /** Returns whether a name has every word of a key, perhaps longer or shorter, and at most one more. */
+    /**
+     * Returns whether an unknown property name resembles a configuration key; both are split into words. The name must
+     * contain every word of the key, possibly extended or abbreviated, and at most one extra word.
+     */
     private static boolean resembles(List<String> name, List<String> key) {
         return name.size() >= key.size()
                 && name.size() <= key.size() + 1

@@ -24,7 +24,7 @@ public final class ConfigPaths {
         this.values = values;
     }
 
-    /** Returns the text that {@link #dataDirectory} reads as this directory. */
+    /** Converts a directory to a configuration value that {@link #dataDirectory} parses back to the same path. */
     public static String text(Path directory) {
         String text = directory.toString();
         boolean plain =

@@ -135,8 +135,9 @@ public final class ConfigReader {
     }
 
     /**
-     * Returns the port to bind. It defaults to the port of this node's entry in the peer list if that entry is a
-     * loopback address, which no port mapping can redirect.
+     * Returns the port to listen on. If none is configured and the peer list gives this node a loopback address, the
+     * port of that address is used. Other addresses are not used this way, because their port may be forwarded to a
+     * different one.
      */
     private int port(MusterConfig.Peers peers, String id) {
         int port = (int) values.integer(ClusterKeys.NODE_PORT);
@@ -360,7 +361,10 @@ public final class ConfigReader {
         return beans;
     }
 
-    /** Checks a value that is set, and returns it in the one spelling that {@link MusterConfig} parses. */
+    /**
+     * Validates a key's configured value and returns it in the normalized form that {@link MusterConfig} parses, such
+     * as {@code PT10M} for {@code 10 minutes}.
+     */
     private String canonical(ConfigKey<?> key) {
         return switch (key.definition().type()) {
             case INTEGER -> Long.toString(values.integer(key, key.definition().low()));

@@ -169,7 +169,10 @@ public final class ConfigText {
         return text.matches("(?i)false|no|n|off|0|disabled|none|never");
     }
 
-    /** Returns the choice that a word spells, or null if there is none. */
+    /**
+     * Returns the element of {@code choices} that the text names, or null if there is none. Case is ignored, and
+     * synonyms such as {@code prod} and {@code yes} are accepted.
+     */
     static @Nullable String choice(String text, List<String> choices) {
         String word = text.toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
         List<String> meanings =
@@ -247,7 +250,10 @@ public final class ConfigText {
         return text.length() > 60 ? text.substring(0, 60) + "..." : text;
     }
 
-    /** Returns the default of a key, which must not be computed, as {@link MusterConfig#text} spells it. */
+    /**
+     * Returns a key's default value under a preset, in the normalized form that {@link MusterConfig#text} returns. The
+     * key must have a fixed default, not one computed from other settings.
+     */
     public static String canonicalDefault(ConfigKeys.Key key, Preset preset) {
         String text = key.unset().under(preset);
         return switch (key.type()) {

@@ -84,7 +84,9 @@ public final class ConfigValues {
         return Comparator.comparing(MusterConfig.Problem::code).thenComparing(MusterConfig.Problem::key);
     }
 
-    /** Returns the value of any name in the source, or null. */
+    /**
+     * Returns the raw value of a configuration property, which need not be a declared key, or null if it is not set.
+     */
     @Nullable
     String lookup(String name) {
         String value = source.apply(name);
@@ -109,7 +111,10 @@ public final class ConfigValues {
                         || (exported != null && exported.isBlank()));
     }
 
-    /** Returns the elements of a list. A value on one line overrides elements with their own keys. */
+    /**
+     * Returns the elements of a list setting. A single value such as {@code muster.peers=a,b} overrides indexed keys
+     * such as {@code muster.peers[0]}.
+     */
     List<String> list(ConfigKey<?> key) {
         String line = explicit(key);
         List<String> elements = ConfigLists.elements(key, names, this::lookup).stream()
@@ -126,7 +131,10 @@ public final class ConfigValues {
         return items;
     }
 
-    /** Returns the value as typed, even if it is blank, or null if there is none. */
+    /**
+     * Returns a key's configured text without trimming or parsing it, or null if the key is not set. Text that looks
+     * like a Kubernetes service link is reported as an error and also yields null.
+     */
     @Nullable
     String raw(ConfigKey<?> key) {
         String value = lookup(key.name());
@@ -143,7 +151,10 @@ public final class ConfigValues {
         return value;
     }
 
-    /** Returns the value without quotes and comment, or null if it is blank or not set. */
+    /**
+     * Returns a key's configured value with surrounding quotes and trailing comments removed, or null if it is blank or
+     * not set.
+     */
     public @Nullable String explicit(ConfigKey<?> key) {
         String value = raw(key);
         if (value == null) {
@@ -198,7 +209,7 @@ public final class ConfigValues {
         return duration(key, ConfigText.duration(key.definition().unset().under(preset)));
     }
 
-    /** Returns a duration that can be switched off, or zero if it is off or not set. */
+    /** Returns the duration configured for a key, or zero if the key is unset or set to a word such as {@code off}. */
     Duration durationOrNever(ConfigKey<?> key) {
         String value = explicit(key);
         return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);

@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 final class DiscoveryRules {
     private DiscoveryRules() {}
 
-    /** Checks the keys, and returns whether SRV records, multicast or the application supply addresses. */
+    /**
+     * Validates the {@code muster.discovery} settings. Returns true if peers are discovered through SRV records,
+     * multicast or the application's own code.
+     */
     static boolean check(ConfigValues values) {
         match(
                 values,

@@ -32,12 +32,18 @@ public final class KeyCatalog {
         return ALL;
     }
 
-    /** Returns the key with a fixed name, if there is one. */
+    /**
+     * Returns the configuration key with exactly this name, or empty if there is none. Keys whose name contains a
+     * user-chosen part are not found.
+     */
     public static Optional<ConfigKey<?>> find(String name) {
         return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
     }
 
-    /** Returns the key for a name with a part that the user chooses, such as that of a queue, or null. */
+    /**
+     * Returns the configuration key for a property name that contains a user-chosen part, such as a queue name. Returns
+     * null if the name matches no such key.
+     */
     public static @Nullable ConfigKey<?> familyKey(String name) {
         for (ModuleKeys module : MODULES) {
             ConfigKey<?> key = module.familyKey(name);

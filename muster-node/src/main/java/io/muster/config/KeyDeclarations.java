@@ -24,45 +24,55 @@ public final class KeyDeclarations {
         return List.copyOf(keys);
     }
 
-    /** Starts a key whose value is any text. */
+    /** Returns a builder for a configuration key whose value is any text. */
     public Builder<String> text(String name) {
         return start(name, ConfigKeys.Type.TEXT, 0, 0, List.of(), text -> text);
     }
 
-    /** Starts a key whose value names a file or directory. */
+    /** Returns a builder for a configuration key whose value is the path of a file or directory. */
     public Builder<Path> path(String name) {
         return start(name, ConfigKeys.Type.PATH, 0, 0, List.of(), Path::of);
     }
 
-    /** Starts a key whose value is true or false. */
+    /** Returns a builder for a boolean configuration key. */
     public Builder<Boolean> flag(String name) {
         return start(
                 name, ConfigKeys.Type.CHOICE, 0, 0, BOOLEANS, text -> "true".equals(ConfigText.choice(text, BOOLEANS)));
     }
 
-    /** Starts a key whose value is one of the given words. */
+    /** Returns a builder for a configuration key whose value is one of the given words. */
     public Builder<String> choice(String name, String... words) {
         return start(name, ConfigKeys.Type.CHOICE, 0, 0, List.of(words), text -> text);
     }
 
-    /** Starts a key whose value is an integer in an inclusive range. */
+    /**
+     * Returns a builder for a configuration key whose value is an integer from {@code min} to {@code max}, inclusive.
+     */
     public Builder<Integer> integer(String name, int min, int max) {
         return start(
                 name, ConfigKeys.Type.INTEGER, min, max, List.of(), text -> Math.toIntExact(ConfigText.integer(text)));
     }
 
-    /** Starts a key whose value is a number of bytes in an inclusive range, such as {@code 1KiB} to {@code 1GiB}. */
+    /**
+     * Returns a builder for a configuration key whose value is a size in bytes from {@code min} to {@code max},
+     * inclusive, such as {@code 1KiB} to {@code 1GiB}.
+     */
     public Builder<Long> size(String name, String min, String max) {
         return start(
                 name, ConfigKeys.Type.SIZE, ConfigText.size(min), ConfigText.size(max), List.of(), ConfigText::size);
     }
 
-    /** Starts a key whose value is a duration from a millisecond to a year, so that its nanoseconds fit a long. */
+    /**
+     * Returns a builder for a configuration key whose value is a duration from one millisecond to one year. The upper
+     * bound keeps the value in nanoseconds within a {@code long}.
+     */
     public Builder<Duration> duration(String name) {
         return duration(name, "1ms", "366d");
     }
 
-    /** Starts a key whose value is a duration in an inclusive range. */
+    /**
+     * Returns a builder for a configuration key whose value is a duration from {@code min} to {@code max}, inclusive.
+     */
     public Builder<Duration> duration(String name, String min, String max) {
         long low = ConfigText.duration(min).toMillis();
         long high = ConfigText.duration(max).toMillis();
@@ -94,7 +104,10 @@ public final class KeyDeclarations {
                         config.beans().getOrDefault(name, key.unset().under(config.preset()))));
     }
 
-    /** A key under construction. It needs a default or {@link #optional}, and ends with {@link #describe}. */
+    /**
+     * A builder of one configuration key. Set a default or call {@link #optional}, and then call {@link #describe} to
+     * create the key.
+     */
     public final class Builder<T> {
         private final BiFunction<ConfigKeys.Default, String, ConfigKeys.Key> definition;
         private final boolean inComponent;
@@ -129,18 +142,23 @@ public final class KeyDeclarations {
             return this;
         }
 
-        /** Describes, for the manual, a default that depends on other values. */
+        /**
+         * Marks the key's default as computed from other settings, and sets the text that describes it in the manual.
+         */
         Builder<T> computedDefault(String description) {
             unset = new ConfigKeys.Default(description, description, description, true);
             return this;
         }
 
-        /** Makes the value empty if the key is not set. */
+        /** Makes the key optional, so that it reads as an empty {@code Optional} if it is not set. */
         public Builder<Optional<T>> optional() {
             return optional("none");
         }
 
-        /** Makes the value empty if the key is not set, and describes for the manual what applies then. */
+        /**
+         * Makes the key optional, so that it reads as an empty {@code Optional} if it is not set. {@code fallback} is
+         * the text that the manual shows as the default.
+         */
         public Builder<Optional<T>> optional(String fallback) {
             BiFunction<MusterConfig, ConfigKeys.Key, Optional<T>> ifSet = (config, key) ->
                     config.beans().containsKey(key.name()) ? Optional.of(reader.apply(config, key)) : Optional.empty();

@@ -9,11 +9,16 @@ public interface ModuleKeys {
     /** Returns the module's configuration keys, except those whose name has a part that the user chooses. */
     List<ConfigKey<?>> keys();
 
-    /** Returns the key for a name with a part that the user chooses, such as that of a queue, or null. */
+    /**
+     * Returns this module's configuration key for a property name that contains a user-chosen part, such as a queue
+     * name. Returns null if the name matches no such key.
+     */
     default @Nullable ConfigKey<?> familyKey(String name) {
         return null;
     }
 
-    /** Reports values that are invalid or contradict each other. */
+    /**
+     * Reports this module's settings that are invalid or contradict each other, by recording errors in {@code values}.
+     */
     default void check(ConfigValues values) {}
 }

@@ -35,7 +35,10 @@ enum OptionalModule {
 
     private final String className;
 
-    /** The keys without {@code muster.}, separated by white space, as {@code name} or {@code name=default}. */
+    /**
+     * The module's configuration keys, separated by white space. Each is written as {@code name} or {@code
+     * name=default}, without the prefix {@code muster.}.
+     */
     private final String names;
 
     OptionalModule(String className, String names) {
@@ -43,7 +46,10 @@ enum OptionalModule {
         this.names = names;
     }
 
-    /** Returns the module's keys. If the loader lacks the module, they are placeholders that accept any text. */
+    /**
+     * Loads this module's configuration keys. If the class loader cannot find the module, returns placeholder keys that
+     * accept any value.
+     */
     ModuleKeys load(ClassLoader loader) {
         try {
             return Class.forName(className, true, loader)

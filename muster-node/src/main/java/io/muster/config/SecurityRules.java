@@ -13,7 +13,10 @@ final class SecurityRules {
 
     private SecurityRules() {}
 
-    /** Reports keys that are incomplete or contradict each other. No message contains a secret. */
+    /**
+     * Reports TLS and authentication settings that are incomplete or contradict each other. The messages never contain
+     * a secret.
+     */
     static void check(ConfigValues values) {
         for (ConfigKey<?> key : List.of(SecurityKeys.SECRET, SecurityKeys.SECONDARY_SECRET)) {
             String secret = values.explicit(key);

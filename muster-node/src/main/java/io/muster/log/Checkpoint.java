@@ -33,7 +33,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         private @Nullable Checkpoint first;
         private @Nullable Checkpoint newest;
 
-        /** Returns the checkpoint at the start of the segment, or null until all of its parts have been added. */
+        /** Returns the segment's first checkpoint, or null until all records of that checkpoint have been added. */
         @Nullable
         Checkpoint first() {
             return first;
@@ -46,9 +46,11 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         }
 
         /**
-         * Adds the next batch of the segment. The caller skips the LINK batch with which a segment begins.
+         * Examines the next batch of a segment, and collects it if it is part of a checkpoint. The caller must skip the
+         * segment's first batch, which only identifies the previous segment.
          *
-         * @return false if the batch is not allowed at this position
+         * @return false if the batch is a malformed or out-of-order checkpoint part, or is an ordinary batch before the
+         *     first checkpoint is complete
          */
         boolean add(Batch batch, int at, ByteBuffer payload) {
             if (!batch.is(Batch.CHECKPOINT)) {

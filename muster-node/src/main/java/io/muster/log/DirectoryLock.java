@@ -25,7 +25,10 @@ public final class DirectoryLock implements AutoCloseable {
     static final String NAME = "node.lock";
     /** The directories that this process has locked. The set is static because file locks belong to the process. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-    /** Descriptors whose closing would release the lock of another class loader in this process. */
+    /**
+     * Channels to lock files that another class loader in this JVM has already locked. They stay open forever, because
+     * on POSIX systems closing any descriptor of a file releases the process's lock on it.
+     */
     private static final Set<FileChannel> NEVER_CLOSED = ConcurrentHashMap.newKeySet();
 
     private final Path directory;

@@ -55,7 +55,7 @@ final class EntryReader {
         return result;
     }
 
-    /** A non-empty range of entries within the log. */
+    /** The log entries to read: a non-empty range of indexes, and a limit on their total size. */
     record ReadRange(long from, long to, long maxBytes) {}
 
     private void go(int number, long place, LogDevice.File active) {
@@ -87,7 +87,9 @@ final class EntryReader {
         batchEnd = Batch.HEADER + batch.payloadBytes();
     }
 
-    /** Advances to an entry of a group, and leaves the cursor after it. */
+    /**
+     * Reads forward to the group's entry with the given index and returns it. The next read continues after that entry.
+     */
     private Entry entryOf(int groupId, Groups.Group group, long index) {
         while (true) {
             while (recordOffset >= batchEnd) {

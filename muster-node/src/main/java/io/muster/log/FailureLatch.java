@@ -14,7 +14,7 @@ final class FailureLatch {
         return first.get() != null;
     }
 
-    /** Throws the first failure, if there was one. */
+    /** Throws the exception with which the log first failed. Does nothing if the log has not failed. */
     void check() {
         LogFailedException failure = first.get();
         if (failure != null) {

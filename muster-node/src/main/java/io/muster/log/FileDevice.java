@@ -135,7 +135,10 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Syncs the parents of a directory, which another program may have just created. */
+    /**
+     * Fsyncs the ancestors of a directory, because another program may have created them without an fsync. Stops
+     * silently at the first failure.
+     */
     static void forceParents(Path path) {
         for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
             try {
@@ -186,7 +189,10 @@ public final class FileDevice implements LogDevice {
         return directory.resolve(name);
     }
 
-    /** Resolves a directory, or the root for "", and rejects symbolic links. */
+    /**
+     * Returns the path of the named subdirectory, or of the data directory if the name is empty. Throws if the
+     * subdirectory is a symbolic link, or if another program has removed or replaced the node's files.
+     */
     private Path realDirectory(String name) throws IOException {
         String loss = watch.loss();
         if (loss != null) {
@@ -296,7 +302,7 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Returns a directory, or its parent if it does not exist yet. */
+    /** Returns the path of the named subdirectory, or of the data directory if that subdirectory does not exist yet. */
     private Path existing(String name) throws IOException {
         Path path = realDirectory(name);
         return Files.isDirectory(path) ? path : directory;

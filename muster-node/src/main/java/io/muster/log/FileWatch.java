@@ -31,7 +31,7 @@ final class FileWatch {
 
     private record Opened(Path path, Object key) {}
 
-    /** Watches a file that exists, unless it is temporary. */
+    /** Starts watching an existing file for removal by another program. Temporary files are ignored. */
     void add(Path path) {
         if (isPermanent(path)) {
             files.add(path);
@@ -55,7 +55,7 @@ final class FileWatch {
         open.remove(handle);
     }
 
-    /** Forgets a name that the device is about to delete or replace. */
+    /** Stops watching a file that the node itself is about to delete or replace. */
     synchronized void forget(Path path) {
         files.remove(path);
         open.values().removeIf(opened -> opened.path.equals(path));

@@ -49,7 +49,7 @@ final class Footer {
 
     /** Receives the configuration and hard-state records that a footer holds. */
     interface Records {
-        /** Receives the position of an intact record. */
+        /** Receives a verified configuration or hard-state record, which starts at index {@code at} of the buffer. */
         void record(ByteBuffer source, int at);
     }
 
@@ -83,7 +83,7 @@ final class Footer {
     /**
      * Reads the footer of a segment.
      *
-     * @param next the link of the next segment, which records where this one ends
+     * @param next the first record of the next segment, which states where this segment ends
      * @param window the read buffer of the segment file; the returned footer is valid only until the buffer's next read
      * @return null if there is no valid footer
      */
@@ -114,7 +114,10 @@ final class Footer {
         return intact && complete(bytes) ? new Footer(bytes) : null;
     }
 
-    /** Returns whether the parts add up to the footer's length, so that iterating over them stays in bounds. */
+    /**
+     * Returns whether the footer's header, entry positions and records fill exactly its length, so that iterating over
+     * them stays in bounds.
+     */
     private static boolean complete(ByteBuffer bytes) {
         long at = HEADER + (long) bytes.getInt(44) * STRETCH;
         while (at >= HEADER && at < bytes.limit()) {

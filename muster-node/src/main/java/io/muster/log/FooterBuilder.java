@@ -92,10 +92,10 @@ final class FooterBuilder {
     }
 
     /**
-     * Completes the footer after the last batch.
+     * Returns the encoded footer. Call this method after the segment's last batch has been added.
      *
-     * @param next the link of the segment after this one
-     * @return null if the footer does not fit, in which case every start reads the segment
+     * @param next the first record of the next segment, which states where this segment ends
+     * @return null if the footer exceeds its reserved space, in which case every startup reads the whole segment
      */
     @Nullable
     ByteBuffer finish(Link next) {

@@ -26,17 +26,26 @@ final class GroupIndex {
         return (long) batchOffset << 32 | recordOffset;
     }
 
-    /** Returns the file offset of the batch in a packed record position. */
+    /**
+     * Extracts the file offset of a record's batch from {@code place}, which packs that offset and the record's offset
+     * within the batch into one long.
+     */
     static int batchOffset(long place) {
         return (int) (place >>> 32);
     }
 
-    /** Returns the record's offset within its batch, from a packed record position. */
+    /**
+     * Extracts a record's offset within its batch from {@code place}, which packs that offset and the batch's file
+     * offset into one long.
+     */
     static int recordOffset(long place) {
         return (int) place;
     }
 
-    /** Records the position of the next entry. */
+    /**
+     * Reports the file position of a newly appended log entry. This index is sparse, so it stores only some of the
+     * positions.
+     */
     void add(long index, int segment, long place) {
         if (mustIndexNext || farFromLast(index, segment, place)) {
             if (count == indexes.length) {
@@ -62,7 +71,10 @@ final class GroupIndex {
         return entries >= ENTRIES_BETWEEN || bytes >= BYTES_BETWEEN;
     }
 
-    /** Converts a packed record position to a file offset. */
+    /**
+     * Returns a record's offset in its segment file. {@code place} packs the offset of the record's batch and the
+     * record's offset within that batch into one long.
+     */
     static long fileOffset(long place) {
         return (long) batchOffset(place) + recordOffset(place);
     }
@@ -84,8 +96,8 @@ final class GroupIndex {
     }
 
     /**
-     * Removes the positions that are needed only for entries before {@code first}, or all positions if the log is
-     * empty.
+     * Discards the file positions of compacted entries, given the log's new first index. Discards all positions if
+     * {@code empty} is true, meaning that no entry remains.
      */
     void startAt(long first, boolean empty) {
         int gone = empty ? count : Math.max(0, pointOf(first));
@@ -105,7 +117,8 @@ final class GroupIndex {
     }
 
     /**
-     * Returns the log index of the next indexed entry after the given slot, or {@code Long.MAX_VALUE} if there is none.
+     * Returns the log index stored in the slot after {@code point} of this sparse index, or {@code Long.MAX_VALUE} if
+     * {@code point} is the last slot.
      */
     long endOf(int point) {
         return point + 1 < count ? indexes[point + 1] : Long.MAX_VALUE;

@@ -50,7 +50,8 @@ public final class GroupState {
     }
 
     /**
-     * Returns the value for {@link LogStore#restored}.
+     * Returns the group's hard state, the terms of its entries and its configuration entries, for {@link
+     * LogStore#restored}.
      *
      * @return a copy that later changes do not affect
      */
@@ -70,7 +71,10 @@ public final class GroupState {
         }
     }
 
-    /** Adds the next entry. For a configuration, the caller then calls {@link #configured}. */
+    /**
+     * Records the index and term of the next log entry. For a configuration entry, the caller must then call {@link
+     * #configured}.
+     */
     void append(long index, long term) {
         terms.add(index, term);
     }

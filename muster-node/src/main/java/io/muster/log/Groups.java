@@ -39,8 +39,8 @@ final class Groups {
         }
 
         /**
-         * Adds and indexes entries that recovery has read before the newest checkpoint. Returns false if all are
-         * obsolete.
+         * During recovery, adds consecutive entries that precede the newest checkpoint in the log, and records their
+         * file position. Returns false if all were ignored because they were later truncated or compacted.
          */
         boolean found(long entry, int count, long term, int segment, long place) {
             long last = state.terms().lastIndex();
@@ -160,7 +160,9 @@ final class Groups {
         return new TreeSet<>(groups.keySet());
     }
 
-    /** Returns the index after which each compacted group's log begins. */
+    /**
+     * Returns the last compacted log index of each group, by group id. Groups that were never compacted are omitted.
+     */
     Map<Integer, Long> bases() {
         Map<Integer, Long> bases = new TreeMap<>();
         groups.forEach((id, group) -> {

@@ -290,7 +290,7 @@ public final class IdentityFile {
                         + other;
     }
 
-    /** Returns the current identity. */
+    /** Returns the content of the identity file, including the cluster and node that own the data directory. */
     public LogIdentity identity() {
         return identity;
     }

@@ -32,8 +32,9 @@ record Link(
     }
 
     /**
-     * Returns the link record for the copy that recovery makes of this link's segment. The copy has the same
-     * predecessor and the segment number {@code seq}; {@code carried} is the number of copied records.
+     * Returns this record adapted for a copy of its segment, which recovery makes after a crash. The result refers to
+     * the same previous segment. {@code seq} is the copy's segment number, and {@code carried} is the number of copied
+     * records.
      */
     Link copiedTo(long seq, int carried) {
         return new Link(

@@ -77,8 +77,8 @@ public final class LogCheck {
     }
 
     /**
-     * Returns the index after which each group's log begins, after {@link #run}. A group's state is lost unless a
-     * snapshot reaches that index.
+     * Returns the last compacted log index of each group, as found by {@link #run}. A group's state is lost unless it
+     * has a snapshot that reaches that index.
      *
      * @return the indexes of the compacted groups; empty if the log is damaged
      */

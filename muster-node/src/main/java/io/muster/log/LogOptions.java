@@ -20,7 +20,9 @@ public record LogOptions(int segmentBytes, int blockBytes, boolean force) {
     /** The default options: 64 MiB segments, 512-byte blocks, and fsync enabled. */
     public static final LogOptions DEFAULT = new LogOptions(64 << 20, 512, true);
 
-    /** Checks sizes and alignment. */
+    /**
+     * Checks that the block size is 512 or 4096, and that the segment size is a multiple of it from 32 KiB to 1 GiB.
+     */
     public LogOptions {
         if (blockBytes != 512 && blockBytes != 4096) {
             throw new IllegalArgumentException("log block size " + blockBytes + " B: it must be 512 or 4096");

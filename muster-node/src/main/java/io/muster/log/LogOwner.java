@@ -11,7 +11,7 @@ import java.util.UUID;
  * @param nodeKey the positive number that represents the node id in records and messages
  */
 public record LogOwner(UUID clusterId, String nodeId, long nodeKey) {
-    /** Validates the node id and key. */
+    /** Checks that the node id has 1 to 255 bytes in UTF-8, and that its numeric hash, {@code nodeKey}, is positive. */
     public LogOwner {
         int bytes = nodeId.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > 255) {

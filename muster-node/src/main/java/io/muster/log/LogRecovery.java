@@ -48,7 +48,7 @@ final class LogRecovery {
         }
     }
 
-    /** A segment of the log with its LINK record. */
+    /** A log segment together with its first record (LINK), which identifies the previous segment. */
     record ChainLink(Segment segment, SegmentScan.Linked linked) {
         Link link() {
             return linked.link();
@@ -68,7 +68,7 @@ final class LogRecovery {
      *
      * @param scan positioned after its last valid batch
      * @param opening the checkpoint that it begins with
-     * @param newest the last one in it
+     * @param newest the last complete checkpoint in the segment
      * @param records the number of records after the opening checkpoint
      */
     record End(
@@ -175,7 +175,10 @@ final class LogRecovery {
         }
     }
 
-    /** Finds the end of the log, in the newest segment with a complete link and checkpoint. */
+    /**
+     * Finds the end of the log. It lies in the newest segment whose opening LINK and CHECKPOINT records are both
+     * intact.
+     */
     private End endOf(List<Segment> found, Window window) {
         for (int i = found.size() - 1; i >= 0; i--) {
             ChainLink at = linkOf(found.get(i), window);
@@ -212,7 +215,10 @@ final class LogRecovery {
         }
     }
 
-    /** Scans a segment. Returns null if its first checkpoint is incomplete, because its first write was torn. */
+    /**
+     * Scans a segment to its last valid batch and returns where the log ends. Returns null if a crash during the
+     * segment's first write left its first checkpoint incomplete.
+     */
     private @Nullable End scanToEnd(ChainLink at, List<Segment> found, Window window) {
         SegmentScan scan = at.scan(window);
         Checkpoint.Assembly checkpoints = new Checkpoint.Assembly();
@@ -254,7 +260,10 @@ final class LogRecovery {
         }
     }
 
-    /** Follows the links back from the newest segment until one is missing. */
+    /**
+     * Returns the segments of the log, oldest first. Starting at the newest, it follows each segment's reference to its
+     * predecessor, until that predecessor is missing or no longer needed.
+     */
     private Deque<ChainLink> chain(List<Segment> found, ChainLink newest, Window window) {
         TreeMap<Long, Segment> bySeq = new TreeMap<>();
         found.forEach(segment -> bySeq.put(segment.seq(), segment));
@@ -324,7 +333,10 @@ final class LogRecovery {
         return recovered;
     }
 
-    /** Recovers a segment from its footer. Returns false if the whole segment must be read. */
+    /**
+     * Indexes a finished segment's entries from the summary in its footer. Returns false if the footer is invalid or
+     * lists entries not known to be committed; the whole segment must then be read.
+     */
     private boolean recoverFromFooter(Segment segment, Link next, Replay replay, Window footerWindow) {
         switchTo(footerWindow, segment);
         Footer footer = Footer.read(segment, next, footerWindow);

@@ -79,9 +79,9 @@ public interface LogStore extends AutoCloseable {
     List<Entry> read(int group, long from, long to, long maxBytes);
 
     /**
-     * Returns how much of the log a group prevents from being deleted: the distance from the oldest segment with one of
-     * its entries to the end, including other groups' entries. It grows even for an idle group, so a snapshot triggered
-     * by it releases segments that only that group needs.
+     * Returns how many bytes of the shared log cannot be deleted because of a group. They reach from the oldest segment
+     * with one of the group's entries to the end of the log. The value grows with other groups' writes, so it shows
+     * when even an idle group needs a snapshot to free old segments.
      *
      * @param group id of the group
      * @return bytes, 0 if the log holds no entry of the group
@@ -99,9 +99,9 @@ public interface LogStore extends AutoCloseable {
     void mark();
 
     /**
-     * Returns whether the log will soon need more disk space. If that space is unavailable, the node rejects commands
-     * and reserves the rest for votes and membership changes, so a cluster whose disks are all full can still elect a
-     * leader and serve reads.
+     * Returns whether the log will soon need more disk space. If no more can be allocated, the node rejects commands
+     * and keeps the log's remaining space for votes and membership changes. A cluster whose disks are all full can thus
+     * still elect a leader and serve reads.
      *
      * @return true if more space is needed soon; false by default
      */

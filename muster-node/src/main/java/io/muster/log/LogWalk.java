@@ -27,8 +27,8 @@ final class LogWalk {
     /**
      * A segment that belongs to the log.
      *
-     * @param linked null if its link is damaged
-     * @param last the number of the last batch that it is proven to contain
+     * @param linked the segment's first record, which refers to the previous segment, or null if that record is damaged
+     * @param last the sequence number of the last batch that the segment is known to contain
      */
     private record Part(Segment segment, SegmentScan.@Nullable Linked linked, long last) {}
 
@@ -72,7 +72,10 @@ final class LogWalk {
         return found;
     }
 
-    /** Orders the segments by their links. After a damaged link, the next older file counts as the predecessor. */
+    /**
+     * Returns the log's segments, oldest first, by following each segment's reference to its predecessor. If a
+     * reference is damaged, the next older file is taken as the predecessor.
+     */
     private Deque<Part> parts(long proven) {
         Deque<Part> parts = new ArrayDeque<>();
         long newest = Long.MAX_VALUE;
@@ -92,7 +95,10 @@ final class LogWalk {
         return parts;
     }
 
-    /** Reads the LINK record of a segment. Returns null for a preallocated segment that is still empty. */
+    /**
+     * Returns a segment together with its first record, which identifies its predecessor. Returns null for a
+     * preallocated segment that is still empty.
+     */
     private @Nullable Part part(Segment segment, long last) {
         try (LogDevice.File file = device.open(segment.name())) {
             Window window = new Window(file, LINK_AHEAD);

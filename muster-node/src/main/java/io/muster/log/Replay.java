@@ -189,7 +189,7 @@ final class Replay {
         }
     }
 
-    /** Applies a record from after the checkpoint. */
+    /** Applies a log record that was written after the newest checkpoint to the recovered state of its group. */
     private void follow(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);
         switch (type) {

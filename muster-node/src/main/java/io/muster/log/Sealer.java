@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * footer on an intact segment, which startup may have trusted.
  */
 final class Sealer {
-    /** The maximum number of bytes that one call verifies in a segment that existed at startup. */
+    /**
+     * The approximate number of bytes that one round of background verification reads from a segment that existed at
+     * startup.
+     */
     static final int SLICE = 16 << 20;
 
     private static final int READ_AHEAD = 1 << 20;
@@ -58,12 +61,15 @@ final class Sealer {
         this.earlier = new ArrayDeque<>(earlier);
     }
 
-    /** Queues a segment that the log has just finished. */
+    /** Queues a segment that the log has stopped writing to, so that it is verified and given a footer. */
     void finished(Segment segment, Link next) {
         fresh.add(new Finished(segment, next));
     }
 
-    /** Records the new first segment of the log. Older ones need no verification. */
+    /**
+     * Stops the background verification of segments numbered below {@code firstSeq}, because they have been removed
+     * from the log.
+     */
     void releaseBefore(long firstSeq) {
         oldest = firstSeq;
     }
@@ -73,7 +79,8 @@ final class Sealer {
     }
 
     /**
-     * Verifies one newly finished segment and the next slice of a segment that existed at startup, if there are any.
+     * Runs one round of background verification. It checks one segment that the log has recently filled, and about 16
+     * MiB more of a segment that existed at startup, if there are any.
      *
      * @throws LogDamagedException if a segment is damaged, once for each segment
      */
@@ -163,7 +170,10 @@ final class Sealer {
         }
     }
 
-    /** Writes a footer without an fsync, because a lost footer only costs time. */
+    /**
+     * Writes a segment's footer without an fsync. If a crash loses the footer, the next startup merely has to read the
+     * whole segment.
+     */
     private void write(Segment segment, LogDevice.File file, ByteBuffer footer) {
         latch.check();
         try {
@@ -182,7 +192,8 @@ final class Sealer {
     }
 
     /**
-     * Removes the footer of a damaged segment and throws. Returns true instead if the segment is no longer in the log.
+     * Erases a damaged segment's footer, so that the next startup finds the damage, and throws {@code damage}. If the
+     * segment has meanwhile left the log, only returns true, meaning that its verification is over.
      */
     private boolean handleDamage(Segment segment, LogDamagedException damage) {
         if (isReleased(segment)) {
@@ -192,7 +203,10 @@ final class Sealer {
         throw damage;
     }
 
-    /** Removes a footer durably, so that every start reads the whole segment. Any thread may call this. */
+    /**
+     * Erases a damaged segment's footer and fsyncs the file. Without that summary, every startup reads the whole
+     * segment and so finds the damage. Any thread may call this method.
+     */
     void removeFooter(Segment segment) {
         SegmentHeader header = segment.header();
         int at = header.limit();

@@ -69,7 +69,10 @@ final class SegmentCapacity {
         }
     }
 
-    /** Returns whether a write batch of this size fits into a new segment, after its link and checkpoint. */
+    /**
+     * Returns whether a write batch of this size fits into a new segment, after the header and records with which every
+     * segment begins.
+     */
     boolean fitsNewSegment(long bytes) {
         long states = LocalRecord.STATE_BYTES * (long) groups.count();
         long parts = groups.count() / LocalRecord.STATES_MAX + 1L;

@@ -76,7 +76,10 @@ final class SegmentFiles {
         device.forceDirectory(DIRECTORY);
     }
 
-    /** Like {@link #createTemp}, but reuses the file from {@link #retire}, which needs no further disk space. */
+    /**
+     * Zeroes and returns the obsolete segment file that {@link #retire} set aside, as the temporary file of a new
+     * segment. Unlike {@link #createTemp}, this needs no additional disk space.
+     */
     LogDevice.File reuseTemp(SegmentHeader header) {
         return temp(header, temp -> {
             LogDevice.File file = device.open(temp);
@@ -148,7 +151,7 @@ final class SegmentFiles {
         }
     }
 
-    /** Deletes unfinished segments. */
+    /** Deletes the temporary files of segments whose creation did not finish. */
     void deleteTemps() {
         boolean any = false;
         for (String name : device.list(DIRECTORY)) {
@@ -162,7 +165,10 @@ final class SegmentFiles {
         }
     }
 
-    /** Returns whether the log has a segment, finished or not. */
+    /**
+     * Returns whether the log directory contains any segment file, including a temporary one that is still being
+     * created.
+     */
     static boolean any(LogDevice device) {
         return device.list(DIRECTORY).stream()
                 .anyMatch(plain -> TEMP.matcher(plain).matches()
@@ -193,7 +199,7 @@ final class SegmentFiles {
     }
 
     /**
-     * Reads the header of a segment without checking its owner.
+     * Reads the header of a segment file, without checking that the file belongs to this node's log.
      *
      * @throws LogDamagedException if it is damaged
      * @throws LogFailedException if a newer version wrote it

@@ -53,7 +53,7 @@ final class SegmentPool {
     }
 
     /**
-     * Returns the next segment, and creates it if none is prepared. Its name is durable.
+     * Returns the next segment, creating it if none is preallocated. Its directory entry has already been fsynced.
      *
      * @throws LogFullException if the disk is full; the call can be retried
      */

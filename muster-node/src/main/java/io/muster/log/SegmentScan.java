@@ -26,13 +26,13 @@ final class SegmentScan {
         this.prevCrc = prevCrc;
     }
 
-    /** The header and payload of a segment's LINK batch. */
+    /** A segment's first batch: its header, and the LINK record that identifies the previous segment. */
     record Linked(Batch batch, Link link) {}
 
     /**
-     * Reads the LINK batch of a segment.
+     * Reads a segment's first batch, whose LINK record identifies the previous segment.
      *
-     * @return null if it is not valid, because the segment was never activated or its first block is damaged
+     * @return null if that batch is invalid, because the segment was never used or its first block is damaged
      */
     static @Nullable Linked linkOf(Segment segment, Window window) {
         Batch batch = batchAt(segment, window, SegmentHeader.BYTES);
@@ -148,7 +148,7 @@ final class SegmentScan {
         return offset;
     }
 
-    /** Returns the number of the batch that is expected at {@link #offset}. */
+    /** Returns the sequence number that the next batch in the segment must have. */
     long nextSeq() {
         return nextSeq;
     }
@@ -159,8 +159,8 @@ final class SegmentScan {
     }
 
     /**
-     * Returns the highest batch number that any valid header in the file declares durable, including headers not yet
-     * scanned.
+     * Returns the highest batch number that is known to have been fsynced. Each batch header records such a number, and
+     * all valid headers in the file count, even those that the scan has not reached.
      */
     long highestDurableSeq() {
         return Math.max(durableSeqSeen, highestDurableSeqFrom(segment, window, offset));
@@ -179,7 +179,10 @@ final class SegmentScan {
         return true;
     }
 
-    /** Returns the highest batch number that a valid header from the given offset onward declares durable, or 0. */
+    /**
+     * Returns the highest batch number that is known to have been fsynced, or 0 if there is none. Each batch header
+     * records such a number; this method reads all valid headers from offset {@code from} onward.
+     */
     static long highestDurableSeqFrom(Segment segment, Window window, int from) {
         long highest = 0;
         for (int at = from;

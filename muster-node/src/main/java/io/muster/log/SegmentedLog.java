@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
  */
 public final class SegmentedLog implements LogStore {
     /**
-     * The share of a segment that is kept in reserve for a full disk, as a divisor of the segment size. {@link #low}
-     * returns true once less than this share of the active segment is free.
+     * The divisor that reserves the last quarter of a segment in case the disk fills up. {@link #low} returns true once
+     * the active segment has less free space than that.
      */
     private static final int RESERVE = 4;
 

@@ -23,7 +23,8 @@ public interface ClientSession {
     }
 
     /**
-     * {@return the last position that this client has seen in a group, in whichever cluster, or empty if there is none}
+     * {@return the last log position that this client has seen in a group, or empty if there is none} The position may
+     * come from another cluster.
      *
      * @param group name of the group
      */
@@ -42,7 +43,8 @@ public interface ClientSession {
     List<SessionToken> tokens();
 
     /**
-     * Records that this client has seen a position. A recorded position never decreases.
+     * Records that this client has seen a group's log up to a position. A position lower than the recorded one is
+     * ignored.
      *
      * @param token the position
      * @throws SessionTokenException if the session has seen the same group in another cluster
@@ -50,14 +52,16 @@ public interface ClientSession {
     void saw(SessionToken token);
 
     /**
-     * Removes the position of a group. Call this after the position was rejected, because it would be rejected again.
+     * Forgets the last log position that this client has seen in a group. Call this method after a node has rejected
+     * that position, because later reads would fail in the same way.
      *
      * @param group name of the group
      */
     void forget(String group);
 
     /**
-     * Removes a position, unless another thread has replaced it in the meantime.
+     * Forgets the last log position that this client has seen in a group, but only if it still equals {@code token}.
+     * Another thread may have recorded a newer one.
      *
      * @param token a position returned by {@link #token}
      */

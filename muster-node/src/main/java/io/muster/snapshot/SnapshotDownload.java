@@ -188,7 +188,10 @@ public final class SnapshotDownload {
         return next;
     }
 
-    /** Returns the number of bytes that {@link #take} has returned, plus the offset at which the download resumed. */
+    /**
+     * Returns the offset in the snapshot up to which the caller has received all bytes, whether from {@link #take} or
+     * before the download was resumed.
+     */
     public long taken() {
         return taken;
     }

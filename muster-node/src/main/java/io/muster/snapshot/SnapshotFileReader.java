@@ -17,7 +17,8 @@ final class SnapshotFileReader extends SnapshotReader {
     private final List<Long> offsets = new ArrayList<>();
 
     /**
-     * Takes ownership of an open file and a pinned snapshot; {@link #close} releases both.
+     * Creates a reader of an open snapshot file, which the caller has protected from deletion. {@link #close} closes
+     * the file and ends that protection.
      *
      * @param onDamage records damage for the next start
      */

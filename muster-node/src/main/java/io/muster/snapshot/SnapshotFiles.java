@@ -287,7 +287,10 @@ final class SnapshotFiles implements SnapshotStore {
         return header;
     }
 
-    /** Renames a finished file durably, and releases the other snapshots of its group. */
+    /**
+     * Makes a completed temporary file the group's current snapshot by renaming it durably. The group's other snapshots
+     * are deleted once they have no readers.
+     */
     void publish(String temporary, SnapshotHeader header) {
         EntryId last = header.mark().last();
         HeldSnapshots.Held fresh = new HeldSnapshots.Held(nameOf(header.group(), last) + ".snap", header.group(), last)
@@ -314,7 +317,10 @@ final class SnapshotFiles implements SnapshotStore {
         snapshots.forget(group);
     }
 
-    /** Deletes an old file. A failure is tolerated, because it does not affect the new snapshot. */
+    /**
+     * Deletes an obsolete snapshot file and returns whether that succeeded. A failure is only logged, because it does
+     * not affect the current snapshot.
+     */
     private boolean delete(String name) {
         try {
             device.delete(name);

@@ -126,7 +126,10 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 clusterId, fixed.getInt(32), new SnapshotMark(last, Payload.wrap(members)), chunkBytes, compressed);
     }
 
-    /** Returns the checksum of a chunk in a range of an array. */
+    /**
+     * Computes the checksum of a snapshot chunk. It covers the file header's checksum ({@code seal}), the chunk number
+     * and the given range of bytes.
+     */
     static int sum(int seal, long chunk, byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(12).putInt(seal).putLong(chunk).flip());
@@ -140,7 +143,9 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         return bytes.putInt(8, trailerSum(seal, bytes));
     }
 
-    /** Returns the checksum of a trailer. */
+    /**
+     * Computes the checksum of a snapshot file's trailer, seeded with {@code seal}, the checksum of the file's header.
+     */
     static int trailerSum(int seal, ByteBuffer trailer) {
         return RecordFormat.crc(ByteBuffer.allocate(16).putInt(seal).put(trailer.slice(CRC_FROM, 12)), 0, 16);
     }

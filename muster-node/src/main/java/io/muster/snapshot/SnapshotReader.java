@@ -141,7 +141,10 @@ public abstract class SnapshotReader extends InputStream {
         return (int) (start + length - position);
     }
 
-    /** Verifies the checksum of the whole content, if all chunks are read in order. */
+    /**
+     * Adds a chunk to the running checksum of the snapshot, and verifies that checksum after the last chunk. Ignores a
+     * chunk that is read out of order.
+     */
     private void sumUp(long number, int length) {
         if (number == summed) {
             checksum.update(chunk, SnapshotHeader.SUM, length);

@@ -47,7 +47,8 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * {@return the marks of a group's snapshots that are not known to be damaged, newest first}
+     * {@return the last log entry and membership of each of a group's snapshots, newest first} Snapshots that are known
+     * to be damaged are omitted.
      *
      * @param group the group id
      */
@@ -65,8 +66,8 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * Returns the damage of a group's newest snapshot. An older snapshot from {@link #marks} can replace it only if the
-     * log still has every later entry; the caller must check this before starting a replica.
+     * Returns the corruption that was found in a group's newest snapshot, if any. Before starting a replica from an
+     * older snapshot in {@link #marks}, the caller must check that the log still has every entry after that snapshot.
      *
      * @param group the group id
      * @return the damage; empty if none is known or there is no snapshot

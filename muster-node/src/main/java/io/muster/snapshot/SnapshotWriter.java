@@ -78,7 +78,7 @@ public abstract class SnapshotWriter extends OutputStream {
     protected abstract void publish(SnapshotContent content);
 
     /**
-     * Ends a snapshot for which {@link #publish} was not called or failed.
+     * Abandons an unfinished snapshot. Called if {@link #publish} failed or was never called.
      *
      * @param keep true to keep the chunks for a later download, false to delete them
      */
@@ -164,7 +164,7 @@ public abstract class SnapshotWriter extends OutputStream {
         }
     }
 
-    /** Writes the first bytes of the buffer as the next chunk. */
+    /** Writes {@code count} buffered bytes, preceded by their checksum, as the next chunk of the snapshot. */
     private void writeChunk(int count) {
         ByteBuffer sealed = ByteBuffer.wrap(chunk, 0, SnapshotHeader.SUM + count);
         sealed.putInt(0, SnapshotHeader.sum(seal, chunks, chunk, SnapshotHeader.SUM, count));

@@ -86,8 +86,9 @@ public interface CommandHandler {
      * Tells this handler whether a backup is waiting for a snapshot of this replica. Called on the applier thread,
      * possibly with the same value as before.
      *
-     * <p>A backup saves all groups as of an instant that follows the first call with true, but takes the snapshots
-     * later. A handler that discards saved data because of another group's progress must keep that data meanwhile.
+     * <p>A backup must be consistent across groups as of one instant, which follows the first call with true. The
+     * snapshots are taken some time after that instant. While a backup is pending, a handler must therefore keep any
+     * data that it would normally discard because another group has progressed.
      *
      * @param pending false once the state has been frozen or saved, or the backup has given up
      */
@@ -116,8 +117,9 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns the numbers of the commands that this build can apply. The leader keeps a command out of the log while a
-     * member runs a build that lacks it. Numbers must be nonzero, stable across builds, and distinct between groups.
+     * Returns the numbers that identify the command types that this build can apply. The leader keeps a command out of
+     * the log while any member runs a build that lacks its type. Numbers must be nonzero, stable across builds, and
+     * distinct between groups.
      *
      * @return the numbers, or empty if the handler does not declare them; if a node has more than 350, they are not
      *     compared
@@ -127,7 +129,8 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns the number of a command, even if this build does not support it. May be called from any thread.
+     * Returns the number that identifies a command's type, even if this build does not support that type. May be called
+     * from any thread.
      *
      * @param command the encoded command, which is untrusted
      * @return the number as in {@link #commands}, or 0 if the handler does not declare numbers
@@ -137,9 +140,9 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns whether a command with this number has ever been applied to this state. The leader normally rejects
-     * commands that some member's version does not support, but not those already applied, because that member cannot
-     * hold the state anyway. May be called from any thread.
+     * Returns whether a command of the given type has ever been applied to this state. The leader normally rejects a
+     * command type that some member's version does not support. It allows a type that was already applied, because that
+     * member cannot replicate this state anyway. May be called from any thread.
      *
      * @param number the command's number, as returned by {@link #number}
      * @return false if the command was never applied, or the handler does not track this
@@ -234,7 +237,7 @@ public interface CommandHandler {
      * Formats an excerpt of the state as JSON for display to an administrator. Called while no command is being
      * applied.
      *
-     * @param prefix selects the members of the result by the beginning of their names
+     * @param prefix only the state fields whose names start with this prefix are shown
      * @param limit the maximum number of elements of each collection
      * @return a JSON object of bounded size without sensitive values; or null if the state cannot be shown
      */

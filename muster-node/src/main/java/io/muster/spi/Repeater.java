@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 /** Runs a task repeatedly; each run is called a step, and steps never overlap. This interface is thread-safe. */
 public interface Repeater {
     /**
-     * Creates a repeater that runs all steps on one dedicated thread.
+     * Creates a repeater that runs its task on one dedicated thread.
      *
-     * @param host waits between the steps
+     * @param host the host that is used to wait between runs of the task
      * @param threads starts that thread
      * @return a repeater that has not started
      */
@@ -20,12 +20,12 @@ public interface Repeater {
     }
 
     /**
-     * Starts running a step repeatedly. Call this method once.
+     * Starts running a task repeatedly. Call this method once.
      *
-     * @param step returns the time until the next step, or empty after the last one; it must not throw
+     * @param step the task, which returns the delay until its next run, or empty to stop; it must not throw
      */
     void start(Supplier<Optional<Duration>> step);
 
-    /** Runs the next step now, or directly after the current one. This method does not block. */
+    /** Runs the repeated task now, or as soon as its current run ends. This method does not block. */
     void wake();
 }

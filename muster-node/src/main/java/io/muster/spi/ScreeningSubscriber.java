@@ -9,13 +9,15 @@ import io.muster.Subscriber;
 public interface ScreeningSubscriber extends Subscriber {
     /** The action to take for a notice, which is an object that a command has published during apply. */
     enum Verdict {
-        /** The notice has been handled and is not delivered. */
+        /**
+         * Screening has fully handled the notice that a command published, so it is not delivered to the subscriber.
+         */
         DONE,
-        /** The notice is passed to {@link Subscriber#notice}. */
+        /** The object that the command published is passed on to {@link Subscriber#notice}. */
         DELIVER,
         /**
-         * The leader sends the new commit index at once, because a caller on another node may be waiting for the
-         * notice.
+         * Makes the leader send its new commit index to the followers at once, because a caller on another node may be
+         * waiting for the notice that the command published.
          */
         ANNOUNCE
     }

@@ -52,9 +52,9 @@ public interface SystemTasks {
     }
 
     /**
-     * Creates a repeater that holds a thread of a bounded pool only during its steps.
+     * Creates a runner for a repeated task, which borrows a thread from a bounded pool for each run.
      *
-     * @param name the thread name during a step
+     * @param name the name that the thread has while it runs the task
      * @return a repeater that has not started
      */
     Repeater repeater(String name);

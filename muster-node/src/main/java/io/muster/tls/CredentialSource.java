@@ -38,7 +38,9 @@ final class CredentialSource {
         return config.get(SecurityKeys.SECRET).isEmpty();
     }
 
-    /** Reads all configured files, by key. */
+    /**
+     * Reads all configured secret, key and certificate files, and returns them by the name of their configuration key.
+     */
     Map<String, CredentialFile> read() throws GeneralSecurityException {
         Map<String, CredentialFile> files = new TreeMap<>();
         for (ConfigKey<Optional<Path>> key : List.of(

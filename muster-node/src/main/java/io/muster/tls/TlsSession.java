@@ -56,7 +56,8 @@ public final class TlsSession {
      * Creates a session.
      *
      * @param expected null on the accepting side; otherwise the id of the dialled node, or empty if it is unknown
-     * @param whenComputed called on another thread when a computation has ended; the owner must then read
+     * @param whenComputed called on another thread when a background handshake task has finished; the owner must then
+     *     call {@code read} to continue the handshake
      */
     public TlsSession(
             TransportSecurity security, ByteChannel socket, @Nullable String expected, Runnable whenComputed) {

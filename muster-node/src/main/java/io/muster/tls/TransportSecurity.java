@@ -187,7 +187,10 @@ public final class TransportSecurity {
         }
     }
 
-    /** Returns the seconds until this node's certificate chain expires, negative afterwards; empty with a secret. */
+    /**
+     * Returns the seconds until this node's certificate chain expires, which are negative if it has expired. Returns
+     * empty if the node uses a shared secret instead of certificates.
+     */
     public OptionalLong secondsUntilExpiry() {
         X509Certificate first = credentials().firstToExpire();
         return first == null
@@ -197,7 +200,7 @@ public final class TransportSecurity {
                                 .toSeconds());
     }
 
-    /** Returns whether the files currently hold credentials that this node could not load. */
+    /** Returns whether the last attempt to reload the TLS credentials from their files failed. */
     public boolean reloadFails() {
         return reloadFailure != null;
     }

@@ -30,7 +30,10 @@ public enum DisconnectReason {
     CONNECT_TIMEOUT(307, true),
     /** MUSTER-0308: the host name has no address, or the resolver did not answer in time. */
     UNRESOLVED(308, true),
-    /** MUSTER-0309: the probe of an address without a node id has completed. */
+    /**
+     * MUSTER-0309: the connection was opened only to learn which node listens at an address, and that node has
+     * answered.
+     */
     IDENTIFIED(309, false),
     /** MUSTER-0310: the handshake did not complete in time (half-open connection, slowloris). */
     HANDSHAKE_TIMEOUT(310, false),
@@ -48,17 +51,23 @@ public enum DisconnectReason {
     WRONG_NODE(316, false),
     /** MUSTER-0317: another process uses the id of this node, or two processes use the id of a peer. */
     DUPLICATE_ID(317, false),
-    /** MUSTER-0318: the replicated commands of the two nodes differ. */
+    /** MUSTER-0318: the applications on the two nodes define different sets of replicated commands. */
     WRONG_SCHEMA(318, false),
     /** MUSTER-0319: too many connections in total, in the handshake, or from one address. */
     TOO_MANY(319, false),
-    /** MUSTER-0320: the node with the larger key dialled; only the one with the smaller key may. */
+    /**
+     * MUSTER-0320: the wrong node opened the connection. Of two members, only the one whose node id has the smaller
+     * hash may do so.
+     */
     WRONG_DIRECTION(320, false),
     /** MUSTER-0321: the member has a different data directory than before and must be readmitted. */
     OTHER_DATA(321, false),
     /** MUSTER-0322: the member's data directory was rolled back, for example by restoring a backup. */
     OLD_DATA(322, false),
-    /** MUSTER-0323: the member's cluster was abandoned when this node created a new cluster from its own data. */
+    /**
+     * MUSTER-0323: the peer still belongs to the old cluster, which this node left when a forced recovery created a new
+     * cluster from its data.
+     */
     GIVEN_UP(323, false),
     /** MUSTER-0330: the bytes are not a valid frame. */
     BAD_FRAME(330, false),

@@ -73,7 +73,7 @@ final class FrameReader {
         return Magic.COMPLETE;
     }
 
-    /** Switches to the buffer of an established connection, keeping the received bytes. */
+    /** Replaces the small handshake buffer with the full-size receive buffer, keeping any unconsumed bytes. */
     void establish() {
         if (buffer.capacity() == STANDARD_BYTES) {
             return;

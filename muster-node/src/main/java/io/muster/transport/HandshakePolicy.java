@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * transport thread after {@link HandshakeRules} has passed, and must not block.
  */
 public interface HandshakePolicy {
-    /** A policy that sends no data and admits every peer. */
+    /** A policy that admits every peer and adds no description of this node's data or role to the handshake. */
     HandshakePolicy OPEN = new HandshakePolicy() {};
 
     /** The reason for rejecting a peer, with a message that gives the conflicting values of both nodes. */

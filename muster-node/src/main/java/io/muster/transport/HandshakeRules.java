@@ -14,7 +14,10 @@ final class HandshakeRules {
     /** The reason for rejecting a connection, with a message that gives the conflicting values of both nodes. */
     record Refusal(DisconnectReason reason, String text) {}
 
-    /** Checks a hello on the accepting side, and returns null if it passes. Membership is checked later. */
+    /**
+     * Checks the handshake message of an inbound connection. Returns the reason to reject it, or null if it is
+     * acceptable. Whether the peer is a member is checked later.
+     */
     static @Nullable Refusal accept(LocalNode me, Hello theirs) {
         Refusal refusal = common(me, theirs);
         if (refusal == null && !theirs.expects().isEmpty() && !theirs.expects().equals(me.nodeId())) {
@@ -28,7 +31,10 @@ final class HandshakeRules {
         return refusal;
     }
 
-    /** Checks the answer on the dialling side, and returns null if it passes. */
+    /**
+     * Checks the peer's handshake response on an outbound connection. Returns the reason to reject it, or null if it is
+     * acceptable.
+     */
     static @Nullable Refusal answer(LocalNode me, Hello theirs, Dial dial) {
         if (theirs.lane() != dial.lane()) {
             return new Refusal(DisconnectReason.BAD_HELLO, "response for a different lane");
@@ -83,8 +89,8 @@ final class HandshakeRules {
     }
 
     /**
-     * Strips quotes and a trailing comment from a cluster name. Nodes with existing data send the name as it was
-     * configured, while new nodes send it stripped.
+     * Strips quotes and a trailing comment from a cluster name, so that names can be compared. A node with existing
+     * data may still send the unstripped name under which it stored that data.
      */
     private static String plain(String clusterName) {
         return clusterName
@@ -114,7 +120,10 @@ final class HandshakeRules {
         return null;
     }
 
-    /** Describes differences in configuration that are allowed but rarely intended; empty if there are none. */
+    /**
+     * Describes how a peer's heartbeat interval, election timeout and size limits differ from this node's, or returns
+     * an empty string if they match. Such differences are allowed but rarely intended.
+     */
     static String differences(TransportConfig config, Hello theirs) {
         StringBuilder text = new StringBuilder();
         LinkTiming timing = config.timing();

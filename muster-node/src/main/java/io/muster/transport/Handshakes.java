@@ -29,7 +29,7 @@ final class Handshakes {
     /**
      * Creates the handshake handler of a transport.
      *
-     * @param later queues events for the receiver, in order
+     * @param later queues a callback to the transport's receiver; the callbacks run later, in order
      */
     Handshakes(LinkTable table, PeerTable peers, LinkLog log, Consumer<Consumer<Transport.Receiver>> later) {
         this.table = table;
@@ -70,8 +70,8 @@ final class Handshakes {
     }
 
     /**
-     * Validates the peer's HELLO or HELLO_OK message, and then rejects the link, completes a probe or establishes the
-     * link.
+     * Validates the peer's HELLO or HELLO_OK message, and rejects or establishes the connection. A connection that only
+     * asks for a node's identity is completed without being established.
      */
     void hello(Link link, FrameKind kind, Hello theirs) {
         Dial dial = link.dial();
@@ -154,7 +154,10 @@ final class Handshakes {
         }
     }
 
-    /** Closes the peer's existing connection on this lane. If the peer has restarted, closes those on both lanes. */
+    /**
+     * Closes the connection that a peer's new connection of the same type (control or bulk) replaces. If the peer has
+     * restarted, closes both of its old connections.
+     */
     private static void replaceOlder(Peer peer, Lane lane, boolean restarted) {
         for (Lane each : Lane.values()) {
             Link old = peer.link(each);

@@ -56,7 +56,10 @@ final class KeepAlive {
         frameBytes = 0;
     }
 
-    /** Returns a description of the timeout that has expired, or null. A link that is not being read is never idle. */
+    /**
+     * Returns why the connection has timed out (it is idle, or a large frame has stalled), or null if it has not. The
+     * idle timeout does not apply while reading is paused.
+     */
     @Nullable
     String timeout(boolean readingPaused) {
         if (!readingPaused && table.now - idleAt() >= 0) {

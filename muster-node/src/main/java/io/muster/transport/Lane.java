@@ -21,7 +21,7 @@ public enum Lane {
         this.family = family;
     }
 
-    /** Returns the number of this lane in the handshake. */
+    /** Returns the code that identifies this connection type in the handshake. */
     int code() {
         return code;
     }
@@ -31,7 +31,7 @@ public enum Lane {
         return family;
     }
 
-    /** Returns the lane for a number from a handshake that is not a probe. */
+    /** Returns the connection type for the lane code in a handshake. The code must not be {@code Hello.PROBE}. */
     static Lane of(int code) {
         return code == Hello.CONTROL ? CONTROL : BULK;
     }

@@ -53,7 +53,10 @@ final class Link implements SelectionHandler {
     private boolean dirty;
     private boolean paused;
     private int drained;
-    /** The time at which the current state times out; unused while the link is UP. */
+    /**
+     * The time in nanoseconds at which connecting, the handshake or closing times out. Unused while the connection is
+     * established.
+     */
     private long deadline;
 
     private @Nullable Peer peer;

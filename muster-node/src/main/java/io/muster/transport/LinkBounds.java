@@ -18,7 +18,10 @@ public record LinkBounds(
     public static final LinkBounds DEFAULT =
             new LinkBounds(FrameLimits.FRAME_BYTES_MAX, 8 << 20, 16 << 20, 1000, 64, 16);
 
-    /** Checks that the bounds are positive and fit each other. */
+    /**
+     * Checks that the limits are positive, that the send buffer can hold a frame's headers, and that a frame can hold
+     * the largest entry.
+     */
     public LinkBounds {
         if (outboxBytes < FrameLimits.OVERHEAD_BYTES || connections < 1 || greeting < 1 || greetingPerAddress < 1) {
             throw new IllegalArgumentException("link bounds must be positive, and an outbox must hold "

@@ -67,7 +67,10 @@ final class LinkChannel implements WritableByteChannel {
         return plain || (tls != null && tls.isAuthenticated());
     }
 
-    /** Returns whether this node offered TLS, got none in return, and may try without. */
+    /**
+     * Returns whether this connection may be retried without TLS. That is the case if TLS is optional and the peer has
+     * not answered this node's TLS handshake.
+     */
     boolean mayFallBack() {
         return awaitsPeer && security != null && security.allowsPlain();
     }

@@ -54,14 +54,14 @@ final class LinkLog {
     }
 
     /**
-     * Logs an invalid ticket that does not close the connection, because an earlier ticket is valid or tickets are
-     * optional.
+     * Logs that a peer's authentication ticket is invalid but its connection stays open, because an earlier ticket is
+     * still valid or tickets are optional.
      */
     void tolerated(String who, String text, long now) {
         write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);
     }
 
-    /** Logs that the system has no more sockets. */
+    /** Logs a warning that inbound connections cannot be accepted for now, for example for lack of file descriptors. */
     void cannotAccept(String text, long now) {
         write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
     }

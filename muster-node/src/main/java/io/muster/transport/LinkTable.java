@@ -14,13 +14,19 @@ import org.jspecify.annotations.Nullable;
  * All connections of one transport and their shared state: time, timers, memory budget, counters and pending writes.
  */
 final class LinkTable {
-    /** The delay when no timer is due. It is finite, because the clock may wrap. */
+    /**
+     * The delay until the next timer check if no deadline is pending: one hour. {@code Long.MAX_VALUE} cannot be used,
+     * because nanosecond times may overflow.
+     */
     static final long FAR_NANOS = 3_600_000_000_000L;
 
     final TransportConfig config;
     final TransportStats stats;
     final MemoryBudget memory;
-    /** The limits for received frames, updated with this node's term. */
+    /**
+     * The limits that received frames are checked against. They include this node's Raft term, to reject implausibly
+     * high terms, and are replaced when it changes.
+     */
     FrameLimits limits;
     /** The time of the current poll. */
     long now;
@@ -179,7 +185,7 @@ final class LinkTable {
         wakeup.run();
     }
 
-    /** Continues the TLS handshakes whose computation has ended. */
+    /** Resumes each TLS handshake whose background task has finished. */
     void continueHandshakes() {
         for (int left = computed.isEmpty() ? 0 : computed.size(); left > 0; left--) {
             computed.remove().read();
@@ -209,7 +215,7 @@ final class LinkTable {
         stats.add(TransportStats.Counter.PAUSED, waits ? 1 : 0);
     }
 
-    /** Resumes the links that waited for memory. */
+    /** Tries to resume reading on the connections that were paused for lack of memory for a large frame. */
     void resume() {
         if (paused > 0) {
             for (Link link : all()) {

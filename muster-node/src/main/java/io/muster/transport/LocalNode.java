@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record LocalNode(
         String nodeId, ClusterId cluster, List<ClusterId> givenUp, String clusterName, long incarnation, long schema) {
-    /** Copies the list, and checks that the node id and the cluster name are not blank. */
+    /** Copies the list of former cluster ids, and checks that the node id and the cluster name are not blank. */
     public LocalNode {
         givenUp = List.copyOf(givenUp);
         if (nodeId.isBlank() || clusterName.isBlank()) {
@@ -30,7 +30,7 @@ public record LocalNode(
         this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
     }
 
-    /** Returns the {@link NodeKey} of the node id. */
+    /** Returns the 64-bit hash of this node's id; see {@link NodeKey}. */
     public long key() {
         return NodeKey.of(nodeId);
     }

@@ -93,7 +93,7 @@ public final class Lookup<T> {
         return found;
     }
 
-    /** Returns the description of the failure, or an empty text. */
+    /** Returns why the lookup failed, or an empty string if it has not failed. */
     public String failure() {
         return failure;
     }

@@ -15,7 +15,7 @@ final class Outbox {
      * unauthenticated clients cannot use up direct memory.
      */
     private static final int INITIAL_BYTES = 6 << 10;
-    /** The minimum size of the direct buffer that replaces the initial one. */
+    /** The minimum size of the direct send buffer that is allocated when the initial buffer becomes too small. */
     private static final int STANDARD_BYTES = 64 << 10;
     /**
      * The largest buffer that is kept indefinitely. A larger one is released once it has not been needed for a while.

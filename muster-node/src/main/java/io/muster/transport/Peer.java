@@ -18,7 +18,7 @@ final class Peer {
     /**
      * Creates a peer that has no connections yet.
      *
-     * @param dials whether this node is the one that dials
+     * @param dials true if the local node opens the connections to this peer, false if it accepts them
      */
     Peer(PeerAddress address, boolean dials) {
         this.nodeId = address.nodeId();
@@ -64,23 +64,26 @@ final class Peer {
     }
 
     /**
-     * Returns whether two running processes use this peer's node id. That is assumed if the connecting process, whose
-     * incarnation (an id that changes at each start) is {@code theirs}, is the predecessor of the connected one.
-     * Admitting it would let the two displace each other's connections forever.
+     * Returns whether two running processes appear to use this peer's node id. That is the case if a process that was
+     * already replaced connects again while its replacement is still connected. Admitting it would let the two displace
+     * each other forever. {@code theirs} is the id that the connecting process chose at its start.
      */
     boolean isDuplicateProcess(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
         return present && theirs == formerIncarnation && theirs != incarnation;
     }
 
-    /** Returns whether the peer is connected as a process other than the given incarnation. */
+    /**
+     * Returns whether the peer has an open connection from a process whose id (incarnation) differs from {@code
+     * theirs}.
+     */
     boolean isConnectedAsOther(long theirs) {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;
     }
 
     /**
-     * Records the incarnation from a peer's handshake, and returns whether the peer has restarted since its last
-     * handshake.
+     * Records the process id (incarnation) from a peer's handshake. Returns true if it differs from that of the
+     * previous handshake, which means that the peer has restarted.
      */
     boolean recordIncarnation(long theirs) {
         boolean another = met && theirs != incarnation;

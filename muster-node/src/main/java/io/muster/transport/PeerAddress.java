@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param port 1 to 65535
  */
 public record PeerAddress(String nodeId, long key, String host, int port) {
-    /** Validates the host and port, and checks that the key is derived from the node id. */
+    /**
+     * Validates the host and port, and checks that {@code key} is the hash of the node id, or 0 if the id is unknown.
+     */
     public PeerAddress {
         if (host.isBlank() || port < 1 || port > 65_535) {
             throw new IllegalArgumentException(

@@ -68,8 +68,8 @@ final class TicketExchange {
     }
 
     /**
-     * Starts the ticket exchange on a link whose TLS handshake is complete. A peer that does not use tickets is
-     * rejected unless they are optional.
+     * Starts exchanging authentication tickets, such as JWTs, on a connection whose TLS handshake is complete. A peer
+     * that does not use tickets is rejected unless they are optional.
      */
     void begin(Link link) {
         State state = new State();
@@ -109,7 +109,10 @@ final class TicketExchange {
         var unused = peer.decided().whenComplete((verdict, failure) -> whenDecided.run());
     }
 
-    /** Checks that the sender of a hello has completed the ticket exchange under the same node id. */
+    /**
+     * Checks that a peer's authentication tickets were accepted before its hello message, and that both name the same
+     * node id.
+     */
     void checkHello(Link link, Hello hello) {
         State state = Objects.requireNonNull(states.get(link));
         require(state.passed, "a hello before the tickets were accepted");
@@ -122,7 +125,10 @@ final class TicketExchange {
         }
     }
 
-    /** Discards the state of a closed link, and returns whether its peer had passed the ticket check. */
+    /**
+     * Discards the authentication state of a closed connection. Returns whether the peer had been allowed to proceed to
+     * the handshake.
+     */
     boolean end(Link link) {
         State state = states.remove(link);
         return state != null && state.passed;

@@ -90,11 +90,11 @@ public interface Transport extends AutoCloseable {
         default void onCallsDisconnected(long peer, DisconnectReason reason) {}
 
         /**
-         * Called when a node answers at an address that has no node id in the address book. The transport takes no
-         * further action until a new address book supplies the id.
+         * Called when a node identifies itself at a peer address that was configured without a node id. The transport
+         * does not connect to it as a peer until the peer list is updated with that id.
          *
          * @param address the address that was probed
-         * @param who the handshake of that node, which may be this one
+         * @param who the handshake message of the answering node, which may be the local node itself
          */
         default void onIdentified(PeerAddress address, Hello who) {}
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
  * counter, so an attack or a misconfiguration is visible without reading logs.
  */
 public final class TransportStats {
-    /** The counters other than disconnects. */
+    /** The traffic and error counters of a transport. Disconnects are counted separately, by reason. */
     public enum Counter {
         /** Connections that were accepted. */
         ACCEPTED,
@@ -93,7 +93,9 @@ public final class TransportStats {
         of(established ? disconnects : refusals, reason).increment();
     }
 
-    /** {@return the number of established connections without TLS, at most one heartbeat interval ago} */
+    /**
+     * {@return the number of established connections without TLS} The value may be up to one heartbeat interval old.
+     */
     public int plain() {
         return plain;
     }

@@ -10,7 +10,7 @@ public sealed interface Call
     /** Returns the id of the group that the call concerns. */
     int group();
 
-    /** Returns the id of the call, which is unique within one incarnation of the requesting node. */
+    /** Returns the id of the call, which is unique on the requesting node until that node restarts. */
     long token();
 
     /**
@@ -61,7 +61,8 @@ public sealed interface Call
      * another node or after a restart.
      *
      * @param token the download id, which is the same in all its requests
-     * @param last the last entry that the snapshot covers; without a term, this requests the {@link #newest}
+     * @param last the last entry that the snapshot covers; a term of 0 instead asks which snapshot is the {@link
+     *     #newest}
      * @param offset the offset of the chunk in the content
      * @param bytes the chunk length, at most {@link SnapshotPiece#BYTES_MAX}; only the last chunk is shorter
      */

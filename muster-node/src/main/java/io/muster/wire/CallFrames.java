@@ -88,7 +88,7 @@ final class CallFrames {
         }
     }
 
-    /** Reads the fields of a frame whose header has been checked; consumes all of it. */
+    /** Decodes a call from a frame whose header has been checked, and consumes the whole frame. */
     static Call decode(FrameKind kind, ByteBuffer frame) {
         int group = FrameCodec.groupOf(frame);
         FrameCodec.skipToFields(frame);

@@ -74,13 +74,16 @@ public sealed interface DirectCall extends Call {
      * @param payload the result, or the text of a failure
      */
     record Response(long token, int status, Payload payload) implements DirectCall {
-        /** The payload is the handler's result. */
+        /** The status of a successful request. The payload is the handler's result. */
         public static final int OK = 0;
 
         /** The topic has no handler. */
         public static final int NOT_SERVED = 1;
 
-        /** Too many requests of the sender are open; the handler was not called. */
+        /**
+         * The status of a request that was rejected because its sender has too many pending requests. The handler was
+         * not called.
+         */
         public static final int OVERLOADED = 2;
 
         /** The handler was called and failed. */

@@ -231,7 +231,7 @@ public final class FrameCodec {
         }
     }
 
-    /** Checks that the buffer holds exactly one frame of a family. */
+    /** Checks that the buffer holds exactly one frame, whose kind belongs to {@code family}, and returns that kind. */
     static FrameKind checkWhole(ByteBuffer frame, FrameLimits limits, FrameKind.Family family) {
         if (frame.remaining() < FrameKind.HELLO.headerBytes()
                 || frame.remaining() != frameBytes(frame, limits.frameBytes())) {

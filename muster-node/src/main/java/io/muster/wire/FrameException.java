@@ -12,7 +12,7 @@ public final class FrameException extends RuntimeException {
         TOO_LARGE,
         /** A MessagePack type byte does not match the frame layout. */
         NOT_A_FRAME,
-        /** This build does not know the kind. */
+        /** This release does not know the frame's kind code. */
         UNKNOWN_KIND,
         /** The frame kind is not allowed on this connection or in its current state. */
         MISPLACED_KIND,
@@ -22,7 +22,9 @@ public final class FrameException extends RuntimeException {
         ABSURD_TERM,
         /** A field has a value outside its range. */
         BAD_VALUE,
-        /** A record of an append is damaged, of another group, of an unknown type or out of order. */
+        /**
+         * A log entry in an append frame is damaged or out of order, belongs to another group, or has an unknown type.
+         */
         BAD_RECORD,
         /** The map of a handshake lacks a key, or has an invalid value. */
         BAD_HELLO

@@ -18,17 +18,22 @@ public enum FrameKind {
     /** Answers {@link #PING}. Header: the timestamp of the ping. */
     PONG(0x05, Family.LINK, Body.NONE, 8),
     /**
-     * Carries a node's {@link Tickets} before the hello and after each renewal, if both sides agreed on that in TLS.
+     * Carries a node's authentication {@link Tickets}, before the hello frame and after each renewal. Sent only if both
+     * nodes agreed to it during the TLS handshake.
      */
     TICKETS(0x06, Family.HANDSHAKE, Body.BYTES),
     /** Replicates entries. Header: request id, previous index, previous term, commit index, count. Body: records. */
     APPEND(0x10, Family.MESSAGE, Body.RECORDS, 8, 8, 8, 8, 4),
-    /** Answers {@link #APPEND}. Header: request id, accepted, match index, hint index, hint term. */
+    /**
+     * Answers {@link #APPEND}. Header: request id, whether the entries were accepted, match index, and an index and
+     * term that tell the leader where to retry after a rejection.
+     */
     APPEND_REPLY(0x15, Family.MESSAGE, Body.NONE, 8, 1, 8, 8, 8),
     /** A leader's heartbeat. Header: heartbeat round, commit index, last index sent to the follower. */
     HEARTBEAT(0x16, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /**
-     * Answers {@link #HEARTBEAT}. Header: its round and last sent index, and the last index known to match the leader.
+     * Answers {@link #HEARTBEAT}. Header: the round number and last sent index, both echoed from the heartbeat, and the
+     * follower's last index known to match the leader's log.
      */
     HEARTBEAT_REPLY(0x17, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** A {@link #HEARTBEAT} that also requests a leader lease. It has the same header. */
@@ -45,7 +50,7 @@ public enum FrameKind {
     PRE_VOTE_REPLY(0x22, Family.MESSAGE, Body.NONE, 8, 1),
     /** Answers {@link #VOTE}. Header: round, granted. */
     VOTE_REPLY(0x23, Family.MESSAGE, Body.NONE, 8, 1),
-    /** A vote request during a leadership transfer: round, last index, last term. */
+    /** Requests a vote during a leadership transfer. Header: election round, last log index, last log term. */
     ASKED_VOTE(0x24, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** Tells the target of a leadership transfer to campaign. Header: last index, last term. */
     TIMEOUT_NOW(0x25, Family.MESSAGE, Body.NONE, 8, 8),
@@ -55,29 +60,43 @@ public enum FrameKind {
     READ_INDEX_REPLY(0x31, Family.MESSAGE, Body.NONE, 8, 1, 8),
     /** A {@link #READ_INDEX} that the leader may answer from its lease. Header: read id. */
     LEASE_INDEX(0x32, Family.MESSAGE, Body.NONE, 8),
-    /** Forwards a write to the leader. Header: token, timeout, entry kind. Body: the entry's payload. */
+    /** Forwards a write to the leader. Header: request id, timeout, entry kind. Body: the entry's payload. */
     PROPOSE(0x40, Family.CALL, Body.BYTES, 8, 4, 1),
-    /** Answers {@link #PROPOSE}. Header: token, outcome, index. Body: the result or a message. */
+    /** Answers {@link #PROPOSE}. Header: request id, outcome, log index. Body: the result or an error message. */
     REPLY(0x41, Family.CALL, Body.BYTES, 8, 1, 8),
-    /** Requests a snapshot chunk. Header: token, last index, last term, offset, length. */
+    /**
+     * Requests a snapshot chunk. Header: download id, index and term of the snapshot's last entry, chunk offset, chunk
+     * length.
+     */
     SNAPSHOT_ASK(0x50, Family.CALL, Body.NONE, 8, 8, 8, 8, 4),
-    /** Carries a snapshot chunk. Header: token, found, total length, total checksum, offset. Body: the chunk. */
+    /**
+     * Carries a snapshot chunk. Header: download id, whether the snapshot exists, its total length and checksum, chunk
+     * offset. Body: the chunk.
+     */
     SNAPSHOT_PIECE(0x51, Family.CALL, Body.BYTES, 8, 1, 8, 4, 8),
     /** Offers a snapshot. Header: request id, last index, last term. Body: the snapshot's membership. */
     SNAPSHOT_OFFER(0x52, Family.MESSAGE, Body.BYTES, 8, 8, 8),
-    /** Names the sender's snapshot. Header: token, last index, last term. Body: the snapshot's membership. */
+    /**
+     * Reports which snapshot the sender can serve. Header: request id, index and term of the snapshot's last entry.
+     * Body: the group's membership at that entry.
+     */
     SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8),
     /**
-     * Sends a request outside the log, to a peer that supports it. Header: token, timeout, topic length. Body: the
-     * topic and the request.
+     * Carries a direct node-to-node request, which bypasses the Raft log. Sent only to peers that support it. Header:
+     * request id, timeout, topic length. Body: the topic, then the request bytes.
      */
     REQUEST(0x70, Family.CALL, Body.BYTES, 8, 4, 1),
-    /** Answers {@link #REQUEST}. Header: token, status. Body: the result or a message. */
+    /** Answers {@link #REQUEST}. Header: request id, status. Body: the result or an error message. */
     RESPONSE(0x71, Family.CALL, Body.BYTES, 8, 1),
-    /** Queries or reports the wall clock, with a peer that supports it. Header: token, response flag, time. */
+    /**
+     * Asks for or reports a node's wall-clock time. Sent only to peers that support it. Header: request id, response
+     * flag, time.
+     */
     CLOCK(0x72, Family.CALL, Body.NONE, 8, 1, 8);
 
-    /** The layer that handles a frame kind, which determines where it is allowed. */
+    /**
+     * The categories of frames. A frame's category determines on which connection, and at which stage, it may be sent.
+     */
     public enum Family {
         /** The frames that open a connection. */
         HANDSHAKE,
@@ -92,11 +111,11 @@ public enum FrameKind {
     /** The kind of body that follows the fixed fields. */
     enum Body {
         NONE,
-        /** A MessagePack map. */
+        /** The frame's body is a MessagePack map. */
         MAP,
         /** Opaque bytes, whose checksum is in the frame header. */
         BYTES,
-        /** Records, each with its own checksum. */
+        /** The frame's body is a sequence of log entries, each encoded as a record with its own checksum. */
         RECORDS
     }
 
@@ -165,7 +184,7 @@ public enum FrameKind {
         return code;
     }
 
-    /** Returns the layer that handles this kind. */
+    /** Returns whether frames of this kind belong to the handshake, connection upkeep, Raft messages or calls. */
     public Family family() {
         return family;
     }

@@ -27,7 +27,7 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** The default limits: frames of 64 MiB and entries of 8 MiB. */
     public static final FrameLimits DEFAULT = new FrameLimits(FRAME_BYTES_MAX, 8 << 20, 0);
 
-    /** Checks that the limits fit each other. */
+    /** Checks that the values are in range, and that a frame can hold the largest entry with its headers. */
     public FrameLimits {
         if (entryBytes < 1 || entryBytes > RecordFormat.PAYLOAD_MAX) {
             throw new IllegalArgumentException(

@@ -89,12 +89,18 @@ public record HandshakeInfo(
             return this == AGAIN || anew();
         }
 
-        /** Returns whether the node is a new one that peers treat as a member that has lost its data. */
+        /**
+         * Returns whether the node never had a log, although a peer regards it as an existing member that has lost its
+         * data.
+         */
         public boolean anew() {
             return this == LEARNER_ANEW || this == VOTER_ANEW;
         }
 
-        /** Returns whether the node asks to join groups. This is false for members, even after a loss of data. */
+        /**
+         * Returns whether the node asks to join as a new member. False for an existing member, even one that asks to be
+         * readmitted after losing its data.
+         */
         public boolean joins() {
             return this == LEARNER || this == VOTER || anew();
         }
@@ -115,7 +121,7 @@ public record HandshakeInfo(
         }
     }
 
-    /** The value for a node that reports nothing. */
+    /** The placeholder for a handshake that says nothing about the node's data directory or role. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
             0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
 

@@ -117,7 +117,7 @@ final class MessageFrames {
         FixedPack.u64(target, id.term());
     }
 
-    /** Reads the fields of a frame whose header has been checked; consumes all of it. */
+    /** Decodes a Raft message from a frame whose header has been checked, and consumes the whole frame. */
     static Message decode(FrameKind kind, ByteBuffer frame, long from, long to, FrameLimits limits) {
         int group = FrameCodec.groupOf(frame);
         long term = FrameCodec.termOf(frame);

@@ -22,7 +22,7 @@ public record Tickets(String nodeId, Map<String, Payload> byName) {
     static final int BODY_BYTES_MAX = FRAME_BYTES_MAX - FrameKind.HEADER_BYTES_MAX;
     private static final int COUNT_MAX = 32;
 
-    /** Copies the tickets and checks that they fit in a frame. */
+    /** Copies the authentication tickets and checks that they fit in one frame. */
     public Tickets {
         byName = Collections.unmodifiableMap(new TreeMap<>(byName));
         Hello.checkName("node id", nodeId, false);
@@ -56,7 +56,10 @@ public record Tickets(String nodeId, Map<String, Payload> byName) {
         return frame.flip();
     }
 
-    /** Reads and consumes a frame, or throws {@link FrameException}. */
+    /**
+     * Decodes the authentication tickets in a frame and consumes it. Throws {@link FrameException} if the frame is
+     * invalid.
+     */
     public static Tickets decode(ByteBuffer frame) {
         FrameKind kind = FrameCodec.checkWhole(frame, FrameLimits.DEFAULT, FrameKind.Family.HANDSHAKE);
         FrameCodec.checkValue(kind == FrameKind.TICKETS, kind + " where tickets are expected");

@@ -35,7 +35,7 @@ class BulkFormatTest {
     }
 
     @Test
-    void theStoredBytesAreStable() {
+    void aBulkWriteHasAStableByteLayout() {
         byte[] packed = BulkFormat.pack(List.of(new byte[] {9}, new byte[0]));
         assertEquals("00000002" + "0000000109" + "00000000", HexFormat.of().formatHex(packed));
         assertEquals(2, envelope(packed)[9]);

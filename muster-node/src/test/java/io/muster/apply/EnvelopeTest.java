@@ -67,7 +67,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void stampingSetsTheTimeAndClampsItAtTheEpoch() {
+    void stampSetsTheTimestampAndReplacesANegativeOneWithZero() {
         byte[] envelope = Envelope.command(ID, 0, null, COMMAND);
         assertEquals(
                 2, Envelope.decodeCommand(Envelope.stamp(envelope.clone(), 2)).millis());
@@ -118,7 +118,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void eachFieldOutOfRangeIsRefused() {
+    void anEnvelopeWithAnyFieldOutOfRangeIsRejected() {
         byte[] whole = Envelope.command(ID, 0, new Envelope.Key("key", 5, 5), COMMAND);
         refused(whole, 0, (byte) 0x80, "time before 1970");
         refused(whole, 8, (byte) 2, "version");

@@ -44,7 +44,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aRetriedConflictIsStillAConflictAfterItsKeyExpires() {
+    void aCommandRejectedForAKeyConflictIsRejectedAgainIfRetriedAfterTheKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         journal.write(8, 1, 0, key("pay-9"), "pay 6");
         journal.now += 25 * 60 * MINUTE;
@@ -58,7 +58,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aRetriedDuplicateIsStillADuplicateAfterItsKeyExpires() {
+    void retryingADeduplicatedCommandAfterItsKeyExpiredDoesNotApplyIt() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(8, 1, 0, key("pay-9"), "pay");
         journal.now += 25 * 60 * MINUTE;
@@ -96,7 +96,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void theOldestKeysAreEvictedAtTheLimit() {
+    void theOldestKeysAreEvictedWhenTheMaximumKeyCountIsExceeded() {
         for (int i = 1; i <= 5; i++) {
             journal.write(7, i, 0, new Envelope.Key("k" + i, 1000 * MINUTE, 3), "c" + i);
         }

@@ -16,7 +16,7 @@ class ResultsTest {
     }
 
     @Test
-    void behavesLikeASortedMapInAnyInsertionOrder() {
+    void theResultBufferMatchesATreeMapUnderRandomOperations() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Results<Stored> results = new Results<>();

@@ -170,7 +170,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aForeignOrNewerStateIsRejectedWithAReason() throws IOException {
+    void aSnapshotOfAnotherGroupOrANewerVersionIsRejectedWithTheReason() throws IOException {
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         byte[] bytes = saved(state);
         assertEquals(

@@ -111,7 +111,7 @@ class SessionsTest {
     }
 
     @Test
-    void idleSessionsAreEvictedAtTheTotalByteLimit() {
+    void idleSessionsAreEvictedWhenTheSessionTableExceedsItsByteLimit() {
         Journal small = new Journal(new ApplyLimits(10, 1000, 1000, 1500, 1 << 20));
         for (int session = 1; session <= 5; session++) {
             small.open(session);

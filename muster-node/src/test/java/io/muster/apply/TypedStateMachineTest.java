@@ -153,7 +153,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void exceptionsAreResultsAndThrownAtTheCaller() {
+    void anExceptionFromACommandIsStoredAsItsResultAndRethrownToTheCaller() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         CommandResult overdrawn = apply(ledger, new Post("x", -4));
         Overdrawn checked = assertThrows(Overdrawn.class, () -> ledger.<Balance>result(overdrawn));
@@ -177,7 +177,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void anErrorIsThrownInsteadOfStoredAsAResult() {
+    void aStackOverflowErrorPropagatesInsteadOfBecomingTheCommandResult() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         assertThrows(StackOverflowError.class, () -> apply(ledger, new Post("x", 666)));
     }

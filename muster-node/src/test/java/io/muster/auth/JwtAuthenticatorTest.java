@@ -110,7 +110,7 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void anIncompleteConfigurationDoesNotStart() throws Exception {
+    void aNodeWithIncompleteJwtSettingsFailsToStart() throws Exception {
         assertRejected("MUSTER-0724 tickets are sent only inside TLS");
         keys.put("muster.auth.secret", SECRET);
         file("token-file", "not a token");
@@ -128,7 +128,7 @@ class JwtAuthenticatorTest {
 
     @Test
     @Tag("deep")
-    void aNodeHasItsOwnClaimsAtStartupAndReloadsChangedFiles() throws Exception {
+    void aNodeKnowsItsClaimsAtStartupAndReloadsItsTokenAndRevocationFiles() throws Exception {
         keys.put("muster.auth.secret", SECRET);
         file("revoked-file", "");
         try (MusterNode node = start()) {

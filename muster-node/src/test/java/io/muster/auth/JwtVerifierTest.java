@@ -154,7 +154,7 @@ class JwtVerifierTest {
     }
 
     @Test
-    void namesWhatIsWrongWithAKeyFile() throws Exception {
+    void anInvalidKeyFileIsRejectedWithTheReason() throws Exception {
         Issuer issuer = new Issuer();
         refusesFile("", "0 signing keys");
         refusesFile("short", "32 bytes");
@@ -170,7 +170,7 @@ class JwtVerifierTest {
     }
 
     @Test
-    void keepsItsKeysWhileTheFileIsDamagedAndForgetsARemovedKey() throws Exception {
+    void reloadIgnoresADamagedKeyFileButDropsAKeyRemovedFromAValidOne() throws Exception {
         Issuer first = new Issuer();
         Issuer second = new Issuer();
         String token = first.sign(CLAIMS);

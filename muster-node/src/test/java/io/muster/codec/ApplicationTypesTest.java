@@ -97,7 +97,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void jsonTreesNeedNoAnnotationAndEqualOnesHaveEqualBytes() throws Exception {
+    void equalJsonTreesEncodeToEqualBytesWithoutAnAnnotation() throws Exception {
         Trees one = trees("{\"b\":[1,2.5,null,5000000000],\"a\":\"x\"}");
         Trees other = trees("{\"a\":\"x\",\"b\":[1,2.5,null,5000000000]}");
         survives(Trees.class, one);

@@ -152,7 +152,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void ambiguousNamesAreReported() {
+    void twoSubtypesOrFieldsWithTheSameNameAreReported() {
         single(Animal.class, Kind.DUPLICATE_SIMPLE_NAME, "Animal");
         single(Child.class, Kind.DUPLICATE_SIMPLE_NAME, "Child");
     }
@@ -183,7 +183,7 @@ class CodecProblemsTest {
     record Grow<T>(T value, List<Grow<List<T>>> next) {}
 
     @Test
-    void aProblemNamesTheMethodParameter() throws NoSuchMethodException {
+    void theErrorForAnUnsupportedArgumentTypeNamesTheParameter() throws NoSuchMethodException {
         Method method = Shop.class.getDeclaredMethod("receive", String.class, Order.class);
         NotEncodableException e = assertThrows(
                 NotEncodableException.class,

@@ -85,13 +85,13 @@ class EvolutionTest {
             @Nullable String e) {}
 
     @Test
-    void numbersWidenAndSingleValuesBecomeOptional() {
+    void oldDataDecodesAfterAFieldBecomesAWiderNumberOrAnOptional() {
         Wide wide = reread(Narrow.class, new Narrow(-5, (short) 300, 1.5f, "x", "y"), Wide.class);
         assertEquals(new Wide(-5, 300, 1.5, Optional.of("x"), "y"), wide);
     }
 
     @Test
-    void narrowingIsRefusedOnlyWhereTheNumberDoesNotFit() {
+    void aStoredLongDecodesAsAnIntOnlyIfItFits() {
         Wide small = new Wide(1, 2, 1.5, Optional.of("x"), "y");
         assertThrows(MalformedValueException.class, () -> reread(Wide.class, small, Narrow.class), "double to float");
         record A(long n) {}

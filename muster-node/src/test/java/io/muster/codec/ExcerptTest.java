@@ -63,7 +63,7 @@ class ExcerptTest {
     }
 
     @Test
-    void hugeAndCyclicValuesAreBounded() {
+    void anExcerptOfAHugeOrCyclicValueIsTruncated() {
         shop.notes = Collections.nCopies(Integer.MAX_VALUE, "x".repeat(5000));
         shop.chain = new Chain();
         shop.chain.left = shop.chain;

@@ -58,7 +58,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void commonUncheckedTypesNeedNoDeclaration() {
+    void commonUncheckedExceptionsRoundTripWithoutBeingRegistered() {
         FailureCodec codec = codec();
         for (RuntimeException thrown : List.of(
                 new RuntimeException("r"),
@@ -178,7 +178,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aMessageThatTheConstructorComposesArrivesUnchanged() {
+    void anExceptionWhoseConstructorBuildsItsMessageKeepsThatMessageWhenDecoded() {
         FailureCodec codec = codec(NoSuchSeat.class, SeatTaken.class);
         assertEquals("no seat A1", through(codec, new NoSuchSeat("A1")).getMessage());
         SeatTaken taken = through(codec, new SeatTaken("A1"));
@@ -252,7 +252,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void fieldsMayBeOfAnyEncodableType() {
+    void anExceptionWithRecordAndMapFieldsRoundTrips() {
         FailureCodec codec = codec(Listed.class);
         Listed thrown = new Listed(new Samples.Tree("x", List.of()), new HashMap<>(Map.of("a", 1)));
         Listed back = through(codec, thrown);
@@ -261,7 +261,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aFieldThatCannotBeEncodedDoesNotHideTheException() {
+    void anExceptionWithAnUnencodableFieldDecodesToItsClassName() {
         FailureCodec codec = codec(Listed.class);
         List<Samples.Tree> children = new ArrayList<>();
         Samples.Tree cycle = new Samples.Tree("x", children);
@@ -288,7 +288,7 @@ class FailureCodecTest {
 
     /** Compiled code may omit these messages, so replicas could differ because of the JIT compiler. */
     @Test
-    void jvmGeneratedMessagesAreOmitted() {
+    void exceptionMessagesGeneratedByTheJvmAreNotEncoded() {
         FailureCodec codec = codec();
         for (Throwable thrown : List.of(
                 thrownBy(() -> nothing().length()),
@@ -320,7 +320,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void longAndMalformedMessagesAreSanitized() {
+    void exceptionMessagesAreTruncatedAndTheirLoneSurrogatesReplaced() {
         FailureCodec codec = codec();
         String text = through(codec, new IllegalStateException("\u20ac".repeat(5_000)))
                 .getMessage();

@@ -148,7 +148,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void valuesThatTheirTypeRejectsAreReportedAsMalformed() {
+    void decodingAValueThatIsInvalidForItsTypeThrowsMalformedValueException() {
         byte[] range = bytes(out -> {
             out.map(2);
             out.string("low");

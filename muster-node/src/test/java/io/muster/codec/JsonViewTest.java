@@ -73,7 +73,7 @@ class JsonViewTest {
     }
 
     @Test
-    void aSensitiveParameterIsMaskedAlsoAfterTheSignatureChanged() throws Exception {
+    void aSensitiveParameterStaysMaskedAfterTheMethodSignatureChanges() throws Exception {
         Method method = Login.class.getMethod("enter", String.class, String.class);
         ArgumentsCodec codec =
                 codecs.arguments(method, method.getGenericParameterTypes(), new String[] {"user", "password"}, "enter");

@@ -332,7 +332,7 @@ class LiveStateTest {
     }
 
     @Test
-    void queuesKeepTheirOrder() {
+    void aQueueKeepsItsOrderAcrossSaveAndRestore() {
         class Line {
             final ArrayDeque<String> waiting = new ArrayDeque<>();
         }

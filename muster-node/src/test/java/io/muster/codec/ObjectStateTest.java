@@ -146,7 +146,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void problemsNameTheFieldAndTheRemedy() {
+    void anUnsupportedStateFieldIsReportedWithItsNameAndARemedy() {
         ObjectState state = state(Wrong.class);
         assertEquals(
                 List.of("NOT_ENCODABLE Wrong.lock: Lock", "OPEN_TYPE Wrong.any: Map<Long, Object>"),

@@ -183,7 +183,7 @@ class RenameTest {
     }
 
     @Test
-    void ambiguousNamesAreReportedAtDeployment() {
+    void aFormerOrDroppedNameThatIsStillInUseIsReported() {
         record Reused(@Formerly("a") int b, int a) {}
         @Dropped("a")
         record StillThere(int a) {}

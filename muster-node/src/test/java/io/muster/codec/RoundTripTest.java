@@ -231,7 +231,7 @@ class RoundTripTest {
     }
 
     @Test
-    void concreteCollectionsDecodeAsDeclared() {
+    void concreteCollectionTypesRoundTrip() {
         HashMap<Pair<Integer, Color>, List<String>> map = new HashMap<>();
         map.put(new Pair<>(1, Color.RED), List.of("x"));
         map.put(null, null);
@@ -338,7 +338,7 @@ class RoundTripTest {
     }
 
     @Test
-    void copiesShareNothingMutable() {
+    void copyDuplicatesMutableValuesAndReturnsImmutableOnesUnchanged() {
         TypeCodec<List<String>> list = new TypeOf<List<String>>() {}.codec();
         List<String> original = new ArrayList<>(List.of("x"));
         assertNotSame(original, list.copy(original));

@@ -85,7 +85,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void naturalOrderAndTheIterationOrderOfAPlainSetAreKept() {
+    void aTreeSetKeepsItsOrderIfItIsNaturallyOrderedOrDeclaredAsAPlainSet() {
         TypeCodec<Bids> bids = codec(Bids.class);
         Bids natural = new Bids(filled(new TreeSet<>(Comparator.naturalOrder())));
         assertEquals(10, bids.decode(bids.encode(natural)).values().first());

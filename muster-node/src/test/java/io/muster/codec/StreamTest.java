@@ -92,7 +92,7 @@ class StreamTest {
     }
 
     @Test
-    void aFalseLengthCausesNoLargeAllocation() {
+    void anOverstatedLengthIsRejectedWithoutALargeAllocation() {
         for (int format : new int[] {0xc6, 0xdb, 0xdd, 0xdf}) {
             byte[] lie = {(byte) format, 0x03, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1, 2, 3};
             Allocation.bounded(lie.length, () -> {

@@ -31,7 +31,7 @@ class ConfigNamesTest {
         "muster.cluster-name, muster.cluster.name",
         "muster.data.directory, muster.data.dir"
     })
-    void unknownKeysNameTheNearestKnownOne(String wrong, String right) {
+    void theErrorForAnUnknownKeySuggestsTheMostSimilarKnownKey(String wrong, String right) {
         MusterConfig.Problem problem = only(read(wrong, "x"));
         assertEquals("MUSTER-1501", problem.code());
         assertEquals(wrong, problem.key());
@@ -83,7 +83,7 @@ class ConfigNamesTest {
         "MUSTER_CERT_PATH, MUSTER_TLS_CERTIFICATE",
         "muster.secret, muster.auth.secret"
     })
-    void aMisspelledSecurityKeyStopsANodeWithoutCredentials(String wrong, String right) {
+    void aMisspelledSecurityKeyIsAnErrorIfTheNodeWouldThenRunWithoutTls(String wrong, String right) {
         String secret = "0123456789abcdef".repeat(2);
         MusterConfig.Problem problem = only(read(wrong, secret, "muster.config.unknown", "warn"));
         assertTrue(

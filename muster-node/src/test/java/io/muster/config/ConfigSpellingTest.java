@@ -37,7 +37,7 @@ class ConfigSpellingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"%s\"", "'%s'", "%s # why", "\"%s\"  # \"why\""})
-    void quotesAndCommentsAreRemovedFromEveryKey(String form) {
+    void quotesAndCommentsAreStrippedFromTheValueOfEveryKey(String form) {
         for (ConfigKeys.Key key : ConfigKeys.all()) {
             String value = key.unset().computed() ? sample(key) : key.unset().production();
             assertEquals(readWithCompanions(key, value), readWithCompanions(key, form.formatted(value)), key.name());
@@ -170,13 +170,13 @@ class ConfigSpellingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\ufeff", "\u00ef\u00bb\u00bf"})
-    void aByteOrderMarkHidesNoKey(String mark) {
+    void aKeyPrecededByAByteOrderMarkIsNotSilentlyIgnored(String mark) {
         assertEquals(read(PEERS, THREE), read(mark + PEERS, THREE));
         assertSays(read(mark + DIRECTORY, "/x").errors(), "byte order mark");
     }
 
     @Test
-    void platformVariablesAndVariablesUsedInExpressionsAreNotReported() {
+    void kubernetesProfileAndHelperVariablesAreNotReportedAsUnknownKeys() {
         assertEquals(
                 read(PEERS, THREE),
                 read(

@@ -27,7 +27,7 @@ class ConfigTextTest {
         "pt2h, PT2H",
         "' 10 s ', PT10S"
     })
-    void readsDurationsAsPeopleWriteThem(String text, String iso) {
+    void commonSpellingsOfDurationsAreParsed(String text, String iso) {
         assertEquals(Duration.parse(iso), ConfigText.duration(text));
     }
 
@@ -41,7 +41,7 @@ class ConfigTextTest {
     @ParameterizedTest
     @CsvSource({"512, 512", "64KiB, 65536", "8MiB, 8388608", "1GiB, 1073741824", "1.5 kib, 1536", "2m, 2097152", "3b, 3"
     })
-    void readsSizesAsPeopleWriteThem(String text, long bytes) {
+    void commonSpellingsOfByteSizesAreParsed(String text, long bytes) {
         assertEquals(bytes, ConfigText.size(text));
     }
 
@@ -98,7 +98,7 @@ class ConfigTextTest {
     }
 
     @Test
-    void messagesNeverShowLongValues() {
+    void aLongValueIsTruncatedInTheErrorMessage() {
         String message = refusal(() -> ConfigText.duration("x".repeat(5000)));
         assertTrue(message.length() < 200, message);
     }

@@ -138,7 +138,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void labelsHaveToFitIntoAHandshake() {
+    void nodeLabelsLongerThan512CharactersInTotalAreRejected() {
         String many = "a%062d,b%062d,c%062d,d%062d,e%062d,f%062d,g%062d,h%062d".formatted(1, 1, 1, 1, 1, 1, 1, 1);
         assertEquals(
                 8, read("muster.node.labels", many).orThrow().node().labels().size());
@@ -302,7 +302,7 @@ class MusterConfigTest {
         "muster.tls.mode, required, 1507",
         "muster.preset, fast, 1502"
     })
-    void aWrongValueNamesItsKey(String key, String value, String code) {
+    void theErrorForAnInvalidValueNamesItsKey(String key, String value, String code) {
         MusterConfig.Reading reading =
                 key.equals("muster.peers") ? read(key, value, "muster.node.id", "n1") : read(key, value);
         assertTrue(
@@ -329,7 +329,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void withPeersANodeIdIsRequiredAndMustBeAmongThem() {
+    void configuringPeersRequiresANodeIdThatIsInThePeerList() {
         assertEquals("MUSTER-1504", only(read("muster.peers", THREE)).code());
         assertEquals("MUSTER-1504", only(read("muster.discovery.dns", "x")).code());
         MusterConfig.Problem missing = only(read("muster.peers", THREE, "muster.node.id", "n4"));
@@ -403,7 +403,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void discoveryWithoutANumberOfVotersFormsNoCluster() {
+    void anInMemoryNodeWithDiscoveryRequiresAnExpectedVoterCount() {
         assertEquals(
                 "MUSTER-1506",
                 only(read("muster.discovery.dns", "x", "muster.node.id", "a", "muster.data.dir", "memory:"))

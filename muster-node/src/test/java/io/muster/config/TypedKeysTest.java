@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class TypedKeysTest {
     @Test
-    void valuesHaveTheTypeOfTheirKeyWhateverTheirSpelling() {
+    void getConvertsAlternativeSpellingsOfAValueToTheTypeOfItsKey() {
         MusterConfig config = read(
                         "muster.clock.max-skew",
                         "'10 minutes'",
@@ -35,14 +35,14 @@ class TypedKeysTest {
     }
 
     @Test
-    void unsetKeyHasTheDefaultOfThePresetOrIsEmpty() {
+    void anUnsetKeyReadsAsItsPresetDefaultOrAsEmptyIfItIsOptional() {
         assertEquals(100, read().orThrow().get(RuntimeKeys.TRACING_SAMPLE_EVERY));
         assertEquals(1, read("muster.preset", "test").orThrow().get(RuntimeKeys.TRACING_SAMPLE_EVERY));
         assertEquals(Optional.empty(), read().orThrow().get(StorageKeys.RESTORE_FROM));
     }
 
     @Test
-    void untypedAccessorsReturnTheCanonicalValue() {
+    void aSettingLookedUpByNameIsReturnedInNormalizedForm() {
         ConfigKeys.Key skew = ConfigKeys.named("muster.clock.max-skew");
         ConfigKeys.Key placement = ConfigKeys.named("muster.placement.enabled");
         MusterConfig config =

@@ -48,7 +48,7 @@ class DiscoverySourceTest {
         "multicast=239.255.77.77 multicast-interface=missing0, there is no interface",
         "custom=true, there is no PeerDiscovery"
     })
-    void rejectsWrongSettings(String settings, String cause) {
+    void invalidDiscoverySettingsAreRejected(String settings, String cause) {
         String message = assertThrows(DeploymentRejectedException.class, () -> source(settings, null))
                 .getMessage();
         assertTrue(message.contains(cause), message);

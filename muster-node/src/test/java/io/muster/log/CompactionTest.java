@@ -187,7 +187,7 @@ final class CompactionTest {
 
     /** Crashes at each step of removal and reuse, and loses a random part of the unsynced data. */
     @Test
-    void aCrashAtAnyStepOfRecyclingLosesNothing() {
+    void aCrashAtAnyStepOfReusingASegmentFileLosesNoSyncedEntry() {
         SegmentedLog before = longLog();
         before.close();
         CrashDevice whole = device.copy();

@@ -34,7 +34,7 @@ final class DirectoryLockTest {
     }
 
     @Test
-    void isHeldAgainstOtherProcessesAndFreeWhenTheyDie() throws IOException, InterruptedException {
+    void aLockHeldByAnotherProcessCannotBeTakenUntilThatProcessDies() throws IOException, InterruptedException {
         Path data = temp.resolve("data");
         Process other = holder(data);
         try (BufferedReader out =
@@ -51,7 +51,7 @@ final class DirectoryLockTest {
     }
 
     @Test
-    void isStillHeldAfterASecondNodeOfThisProcessWasRefused() throws IOException, InterruptedException {
+    void aFailedSecondLockAttemptInTheSameProcessDoesNotReleaseTheLock() throws IOException, InterruptedException {
         Path data = temp.resolve("data");
         try (DirectoryLock first = DirectoryLock.take(data)) {
             assertThrows(LogFailedException.class, () -> DirectoryLock.take(temp.resolve("./data")));

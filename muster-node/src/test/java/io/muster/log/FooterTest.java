@@ -232,7 +232,7 @@ final class FooterTest {
 
     /** Crashes while footers are written, used and removed, with and without the loss of unsynced data. */
     @Test
-    void aCrashAtAnyOperationLosesNothing() {
+    void aCrashAtAnyDiskOperationLosesNoAcknowledgedEntry() {
         int trusted = 0;
         boolean crashed = true;
         for (int at = 1; crashed; at++) {

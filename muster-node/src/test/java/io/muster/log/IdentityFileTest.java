@@ -168,7 +168,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aLogWithoutIdentityDoesNotStart() {
+    void openingAnExistingLogFailsIfItsIdentityFileIsMissingOrCorrupt() {
         Logs.open(device).close();
         for (int length : new int[] {0, 1, 4096, 4150}) {
             byte[] corrupted = Arrays.copyOf(device.bytes(IdentityFile.NAME), length);
@@ -183,7 +183,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void creationIsAtomicUnderCrashes() {
+    void theIdentityFileCanBeOpenedAfterACrashDuringItsCreation() {
         for (int seed = 0; seed < 300; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             CrashDevice disk = new CrashDevice();
@@ -199,7 +199,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aNewerVersionIsRefused() {
+    void anIdentityFileWithANewerFormatVersionIsRejected() {
         open(device, Logs.OWNER, 1);
         java.nio.ByteBuffer bytes =
                 java.nio.ByteBuffer.wrap(device.bytes(IdentityFile.NAME).clone());

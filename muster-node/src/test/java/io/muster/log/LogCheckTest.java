@@ -65,7 +65,7 @@ class LogCheckTest {
 
     @Test
     @Tag("deep")
-    void theCheckReportsLossExactlyIfTheLogCannotBeOpened() {
+    void theCheckReportsDataLossIfAndOnlyIfOpeningTheLogFails() {
         SplittableRandom random = new SplittableRandom(4);
         int lost = 0;
         for (int image = 0; image < 6; image++) {

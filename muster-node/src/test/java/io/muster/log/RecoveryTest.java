@@ -158,7 +158,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aForeignFileInTheLogIsIgnored() {
+    void anUnrelatedFileInTheLogDirectoryIsIgnored() {
         Logs.open(device).close();
         device.create("log/notes.txt", 10).close();
         Logs.open(device).close();

@@ -190,7 +190,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aLogWithoutAnyIntactHeaderIsDamaged() {
+    void openingTheLogFailsIfBothCopiesOfItsSegmentHeaderAreCorrupt() {
         byte[] corrupted = device.bytes(SEGMENT).clone();
         corrupted[30]++;
         corrupted[2048 + 31]++;
@@ -256,7 +256,7 @@ final class TornTailTest {
     }
 
     @Test
-    void paddingIsZeroWhateverWasInTheBufferBefore() {
+    void thePaddingAfterEachBatchIsAllZeros() {
         byte[] bytes = device.bytes(SEGMENT);
         for (int unit = 1; unit <= 4; unit++) {
             for (int at = payloadEnd(bytes, start(unit)); at < ends.get(unit); at++) {

@@ -46,7 +46,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void mutatedTextEitherParsesOrIsRejected() {
+    void parsingACorruptedTokenThrowsOnlySessionTokenException() {
         Random random = new Random(3);
         String valid = new SessionToken(CLUSTER, "default", 42).text();
         for (int i = 0; i < 20_000; i++) {

@@ -119,7 +119,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void aReconnectRepeatsOpenRequestsAtOnce() {
+    void unansweredChunkRequestsAreResentImmediatelyAfterAReconnect() {
         answer(asks().getFirst());
         takeAll();
         List<Ask> lost = asks();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SharedSecretTest {
     /** Computed with Python's hashlib and OpenSSL. A different key would lock out the nodes of earlier releases. */
     @Test
-    void aFixedSecretYieldsTheRecordedPublicKey() throws GeneralSecurityException {
+    void thePublicKeyDerivedFromAKnownSecretDoesNotChange() throws GeneralSecurityException {
         SharedSecret secret = SharedSecret.of(List.of("0123456789abcdef".repeat(2) + "\u00e9"));
         assertEquals(
                 "MCowBQYDK2VwAyEAymk6SS/XBpSQDM1pRvP5jZb53QWp1YREDg/jTV0iNJ8=",

@@ -35,7 +35,7 @@ class DialTest {
     }
 
     @Test
-    void reconnectsAfterARestart() {
+    void aNodeReconnectsAfterItsPeerRestarts() {
         // n2 has the smaller key and dials.
         Member n2 = transports.start("n2");
         Member n1 = transports.start("n1");
@@ -52,7 +52,7 @@ class DialTest {
     }
 
     @Test
-    void reconnectsBackOffUpToALimit() {
+    void theDelayBetweenReconnectAttemptsGrowsUpToAMaximum() {
         Member n2 = transports.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", 1)));
         for (int i = 0; i < 600; i++) {
@@ -203,7 +203,7 @@ class DialTest {
 
     /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
-    void anAddressWithoutANodeIdIsProbedAgainEachTimeItIsSet() {
+    void anAddressWithoutANodeIdIsProbedOnEveryUpdateOfThePeerList() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
@@ -225,7 +225,7 @@ class DialTest {
     }
 
     @Test
-    void aNodeWithoutAClusterMayProbeButNotConnect() {
+    void aNodeWithoutAClusterIdCanIdentifyAMemberButNotConnectAsItsPeer() {
         Member n1 = transports.start("n1");
         Member fresh = transports.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", ClusterId.UNKNOWN, "test", 1, 0)),

@@ -99,7 +99,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void memoryIsTakenOnlyAfterTheHeaderIsFoundValid() {
+    void anInvalidFrameHeaderIsRejectedBeforeMemoryIsReservedForTheBody() {
         MemoryBudget memory = new MemoryBudget(0);
         FrameReader reader = new FrameReader(memory);
         reader.establish();

@@ -94,7 +94,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void silentConnectionIsClosedAtTheDeadline() {
+    void aSilentConnectionIsClosedAfterTheHandshakeTimeout() {
         RawClient silent = RawClient.connect(n1);
         transports.until(() -> n1.stats().open() == 3, "accepted");
         transports.pass(Duration.ofSeconds(2));
@@ -114,7 +114,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void connectionsBeforeTheHandshakeAreCapped() {
+    void theNumberOfConnectionsAwaitingAHandshakeIsLimited() {
         List<RawClient> crowd = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             crowd.add(RawClient.connect(n1));
@@ -170,7 +170,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void tooLargeACommandIsRefusedByItsHeaderAlone() {
+    void anOversizedCommandIsRejectedBeforeItsBodyArrives() {
         RawClient n2 = joined(Hello.BULK);
         Call call = new Call.Propose(1, 1, 1, 1, Payload.wrap(new byte[100_000]));
         ByteBuffer frame = ByteBuffer.allocate(FrameCodec.sizeOf(call));

@@ -117,7 +117,7 @@ class NioTransportTest {
     }
 
     @Test
-    void dropsFramesAboveTheLimitOfThePeer() {
+    void aMessageLargerThanThePeersFrameLimitIsDroppedByTheSender() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2", b -> new LinkBounds(1 << 20, 1 << 10, 1 << 20, 10, 10, 10));
         transports.connectAll();
@@ -160,7 +160,7 @@ class NioTransportTest {
 
     /** A quiescent group relies on this time, so repeated pauses must not keep an isolated node ready. */
     @Test
-    void repeatedLocalPausesCannotHideThatAPeerIsSilent() {
+    void aSilentPeerIsDetectedEvenIfTheLocalProcessPausesRepeatedly() {
         Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (RawClient n2 = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1))) {

@@ -59,7 +59,7 @@ class OutboxTest {
     }
 
     @Test
-    void largeBufferIsKeptWhileItIsNeededAndGivenBackAfterwards() throws IOException {
+    void anEnlargedBufferShrinksOnlyAfterManySmallFrames() throws IOException {
         Outbox outbox = new Outbox();
         Trickle socket = new Trickle();
         fillAndDrain(outbox, socket, 3 << 20);

@@ -89,7 +89,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void noHeaderIsLongerThanItsLimit() {
+    void theHeaderOfEveryFrameKindFitsInTheMaximumHeaderSize() {
         for (FrameKind kind : FrameKind.values()) {
             assertTrue(kind.headerBytes() <= FrameKind.HEADER_BYTES_MAX, kind.name());
         }
