@@ -17,9 +17,10 @@ public interface Duty {
     int doWork(long nowNanos);
 
     /**
-     * Waits until there may be work, unless some has arrived meanwhile. Called after an iteration that left none.
+     * Waits until there may be new work, or returns immediately if work has already arrived. Called after {@link
+     * #doWork} has returned 0.
      *
-     * @param nowNanos the time at the start of that iteration
+     * @param nowNanos the time that was passed to that call of {@code doWork}
      */
     void idle(long nowNanos);
 

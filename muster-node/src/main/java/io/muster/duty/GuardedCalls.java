@@ -33,7 +33,10 @@ public final class GuardedCalls {
     private final Duration timeout;
     private final Map<String, Integer> running = new ConcurrentHashMap<>();
 
-    /** Creates a thread pool. {@code context} must run each task synchronously in the application's context. */
+    /**
+     * Creates a thread pool that calls application code with a timeout. Each call is wrapped by {@code context}, which
+     * must set up the application's thread context and run the task on the current thread.
+     */
     public GuardedCalls(String name, Duration timeout, Executor context) {
         this.timeout = timeout;
         this.context = context;
@@ -46,7 +49,10 @@ public final class GuardedCalls {
                 Thread.ofPlatform().name(name).daemon().factory());
     }
 
-    /** Starts a call. Its future completes by the deadline, and exceptionally if the result is null. */
+    /**
+     * Runs application code on a separate thread and returns a future of its result. The future fails if the code
+     * throws, returns null or exceeds the timeout.
+     */
     public <T> CompletableFuture<T> call(String subject, Callable<T> code) {
         CompletableFuture<T> result = new CompletableFuture<>();
         FutureTask<T> task = new FutureTask<>(() -> Objects.requireNonNull(code.call(), "it returned null"));

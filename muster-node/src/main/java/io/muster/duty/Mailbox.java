@@ -47,7 +47,10 @@ public final class Mailbox<T extends Mailbox.Item> {
     // Items that a drain removed but did not deliver, because the consumer threw; oldest first.
     private @Nullable Item undelivered;
 
-    /** Creates an empty mailbox, whose signal wakes the consumer. */
+    /**
+     * Creates an empty mailbox for up to {@code capacity} items. Producers use {@code signal} to wake the consumer
+     * thread.
+     */
     public Mailbox(Class<T> type, int capacity, WakeSignal signal) {
         if (capacity < 1) {
             throw new IllegalArgumentException("invalid mailbox capacity " + capacity);

@@ -30,9 +30,9 @@ public final class Owner {
     }
 
     /**
-     * Throws if another thread is the owner.
+     * Checks that the current thread may access the thread-confined state. Any thread may do so while no owner is set.
      *
-     * @throws IllegalStateException on the wrong thread
+     * @throws IllegalStateException if another thread owns the state
      */
     public void check() {
         Thread owner = thread;

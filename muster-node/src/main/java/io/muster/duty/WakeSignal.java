@@ -19,7 +19,7 @@ public final class WakeSignal {
     /** Creates a signal that wakes its owner by unparking the thread passed to {@link #ownedBy}. */
     public WakeSignal() {}
 
-    /** Sets the thread that waits. */
+    /** Sets the consumer thread, which waits on this signal and which {@link #wake()} unparks. */
     public void ownedBy(Thread owner) {
         parked = owner;
     }
@@ -30,7 +30,8 @@ public final class WakeSignal {
     }
 
     /**
-     * Replaces parking with another way to wait. A simulation schedules the next iteration instead.
+     * Sets the function that the consumer thread calls to wait, instead of parking. The simulator uses it to schedule
+     * the consumer's next iteration in virtual time.
      *
      * @param other receives the longest wait in nanoseconds, and may return early
      */
@@ -38,12 +39,15 @@ public final class WakeSignal {
         parking = other;
     }
 
-    /** Announces that the owner is about to wait. The owner must then check for work once more before it parks. */
+    /**
+     * Tells producers that the consumer thread is about to wait and must be woken for new work. The consumer must then
+     * check for work once more before it parks.
+     */
     public void sleep() {
         sleeping.set(true);
     }
 
-    /** Records that the owner has stopped waiting. */
+    /** Records that the consumer thread has stopped waiting, so that producers need not wake it. */
     public void awake() {
         // An opaque write suffices, because a stale value causes only a needless wake-up.
         sleeping.setOpaque(false);
@@ -56,7 +60,10 @@ public final class WakeSignal {
         }
     }
 
-    /** Wakes the owner, or ends its next wait at once. Use it for work that is not in a mailbox. */
+    /**
+     * Wakes the consumer thread, or makes its next wait return immediately. A mailbox wakes its consumer itself, so
+     * call this only for work that arrives in another way.
+     */
     public void wake() {
         Runnable other = waking;
         if (other != null) {
@@ -66,12 +73,15 @@ public final class WakeSignal {
         }
     }
 
-    /** Parks the owner until {@link #wake()} or the timeout. It may return early. */
+    /** Parks the consumer thread until {@link #wake()} is called or the timeout expires. May also return spuriously. */
     public void park(long nanos) {
         parking.accept(nanos);
     }
 
-    /** Parks the owner until a signal or the timeout, unless the mailbox has work. It may return early. */
+    /**
+     * Parks the consumer thread until it is woken or the timeout expires. Returns immediately if the mailbox is not
+     * empty, and may also return spuriously.
+     */
     public void park(Mailbox<?> mailbox, long nanos) {
         sleep();
         if (mailbox.isEmpty()) {

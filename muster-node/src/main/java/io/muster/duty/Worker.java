@@ -7,10 +7,13 @@ import java.util.concurrent.CompletableFuture;
  * simulation. Thread-safe.
  */
 public interface Worker {
-    /** Starts the iterations. Call this once. */
+    /** Starts to run this worker's {@link Duty} in a loop. Must be called only once. */
     void start();
 
-    /** Asks the worker to stop after the current iteration. The duty itself may call this. */
+    /**
+     * Asks the worker to stop after the current iteration of its {@link Duty}. May be called from within that
+     * iteration.
+     */
     void stop();
 
     /**
@@ -19,7 +22,10 @@ public interface Worker {
      */
     boolean join(long nanos);
 
-    /** Returns a future that the worker completes when the duty is closed, also after a failure. */
+    /**
+     * Returns a future that completes once this worker has stopped and has closed its {@link Duty}, even if a failure
+     * stopped it.
+     */
     CompletableFuture<?> ended();
 
     /** Returns whether the worker has started and has not stopped. */

@@ -71,7 +71,10 @@ final class BackupCall {
         pause();
     }
 
-    /** Waits briefly without checking the deadline. */
+    /**
+     * Parks the calling thread for one polling interval, even if the call's deadline has passed. Throws if the node is
+     * no longer running.
+     */
     void pause() {
         requireRunning();
         parts.environment().park(this, POLL_NANOS);

@@ -42,8 +42,8 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
     static final byte CAPTURE = 6;
 
     /**
-     * Operation that waits for the snapshot and returns its index, term and size. The reply is empty if the snapshot
-     * could not be taken at the requested index.
+     * Operation that waits until the snapshot requested earlier for this backup is stored, and returns its index, term
+     * and size. The reply is empty if the snapshot could not be taken at the requested index.
      */
     static final byte DESCRIBE = 7;
 

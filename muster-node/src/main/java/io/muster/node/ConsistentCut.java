@@ -29,8 +29,9 @@ final class ConsistentCut {
     }
 
     /**
-     * Pauses writes, finds stable commit indexes, and requests a snapshot of each group at its index. Writes resume
-     * before the snapshots are written.
+     * Requests snapshots of all groups as of the same instant. Pauses writes until the groups' commit indexes stop
+     * changing, and then requests each snapshot at its group's commit index. Writes resume before the snapshots are
+     * written.
      *
      * @param pause how long writes may pause
      * @param outdated receives the ids of the members whose release is too old to pause writes
@@ -54,7 +55,10 @@ final class ConsistentCut {
         }
     }
 
-    /** Reads the commit indexes repeatedly until two consecutive reads are equal, and returns them. */
+    /**
+     * Reads the commit indexes of all groups from {@code round} until two consecutive reads are equal, and returns
+     * them. Throws {@code RetryException} if they still differ when {@code late} returns true.
+     */
     static List<Long> stableIndexes(Supplier<List<Long>> round, BooleanSupplier late) {
         List<Long> previous = round.get();
         while (true) {

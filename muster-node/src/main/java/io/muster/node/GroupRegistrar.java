@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
  */
 final class GroupRegistrar {
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
-    /** The pause between attempts to use a name that a deleted group still holds. */
+    /** The pause between attempts to create a group whose name is still reserved by a deleted group. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final NodeComponents parts;
@@ -156,7 +156,10 @@ final class GroupRegistrar {
         }
     }
 
-    /** Returns each member's data directory id by node key, as recorded in the configurations of the static groups. */
+    /**
+     * Returns each member's data directory id by node key, as recorded in the configurations of the groups declared at
+     * startup.
+     */
     private Map<Long, Long> directoryIds() {
         Map<Long, Long> all = new TreeMap<>();
         for (LocalGroup localGroup : table.staticGroups().values()) {

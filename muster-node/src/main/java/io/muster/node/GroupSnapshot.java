@@ -37,9 +37,12 @@ interface GroupSnapshot {
      */
     Backup.@Nullable Part poll();
 
-    /** Writes the content of the open snapshot. */
+    /**
+     * Writes the bytes of this snapshot to {@code out}. Must be called only after {@link #poll} has returned {@code
+     * part}.
+     */
     void copy(Backup.Part part, OutputStream out) throws IOException;
 
-    /** Releases the snapshot, at any stage. */
+    /** Closes the snapshot, or cancels the request for it if it has not been taken yet. May be called at any time. */
     void close();
 }

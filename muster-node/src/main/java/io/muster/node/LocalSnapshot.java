@@ -80,7 +80,10 @@ final class LocalSnapshot implements GroupSnapshot {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** Returns a future that completes when {@link #poll} has a result. */
+    /**
+     * Returns a future that completes when the snapshot has been stored or has failed, so that {@link #poll} no longer
+     * returns null.
+     */
     CompletableFuture<?> stored() {
         return capture.stored();
     }

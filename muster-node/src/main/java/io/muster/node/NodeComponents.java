@@ -74,7 +74,7 @@ record NodeComponents(
                 .toList();
     }
 
-    /** Returns the keys of the nodes that vote in any static group. */
+    /** Returns the keys of the nodes that are voters in at least one of the groups declared at startup. */
     Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();
         table.staticGroups().values().stream()

@@ -349,7 +349,10 @@ final class NodeRuntime implements RunningNode {
                 () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it keeps running");
     }
 
-    /** Waits on the stopping thread while the condition holds, until a deadline. */
+    /**
+     * Blocks the thread that is stopping the node until {@code busy} returns false or the monotonic time {@code until}
+     * is reached. An interrupt does not end the wait, and the interrupt status is preserved.
+     */
     private void pollUntil(BooleanSupplier busy, long until) {
         // An interrupted thread still stops the node in order. The flag is cleared so that parking does not spin.
         boolean interrupted = Thread.interrupted();

@@ -60,7 +60,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      * every group, so a node with {@code n} groups waits {@code n / FOLLOWS_MAX} ticks between rebuilds.
      */
     private static final int FOLLOWS_MAX = 100;
-    /** The maximum number of groups that are checked per tick. */
+    /** The maximum number of groups whose readiness and quorum are checked in one tick of the event loop. */
     private static final int CHECKS_MAX = 64;
 
     /**
@@ -133,7 +133,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         updateMembers(all, 0);
     }
 
-    /** Updates the known members and connects to them. */
+    /**
+     * Rebuilds the list of cluster members from the configurations of all groups, and updates the address book and the
+     * failure detector to match.
+     */
     private void updateMembers(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
@@ -232,7 +235,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
     }
 
-    /** Checks one group and publishes the changes since its last check. */
+    /**
+     * Checks one group's quorum and readiness, and publishes an event if either has changed. Also evaluates the
+     * conditions that callers wait for, and gives up leadership if the log is full or the state has diverged.
+     */
     private void checkGroup(String name, LocalGroup localGroup, long now) {
         // Checking all groups takes several ticks, so this one may have been deleted.
         if (parts == null || !localGroup.equals(parts.groups().get(name))) {
@@ -331,7 +337,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
     }
 
-    /** Makes an event about a member. */
+    /** A constructor of a {@link ClusterEvent} that concerns one member of a group. */
     private interface AboutMember {
         ClusterEvent event(String group, long term, String member);
     }

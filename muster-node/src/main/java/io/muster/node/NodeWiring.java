@@ -105,7 +105,10 @@ final class NodeWiring {
         this.clock = new TickClock(environment.nanoTime(), config.timing());
     }
 
-    /** Starts the node, and passes it to {@code first} in the first iteration of its event loop. */
+    /**
+     * Creates the node's groups and threads, starts them, and returns the running node. The callback {@code first}
+     * receives the node in the first iteration of the event loop.
+     */
     RunningNode wire(
             NodeStorage storage,
             Map<String, Integer> ids,

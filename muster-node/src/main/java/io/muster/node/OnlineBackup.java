@@ -153,8 +153,8 @@ final class OnlineBackup {
     }
 
     /**
-     * Adds the groups that were created at run time to {@code groups}, and returns the version of the catalog that
-     * listed them.
+     * Adds the groups that were created at run time to {@code groups}. Returns the version of the {@link GroupCatalog},
+     * so that the caller can detect a later creation or deletion of a group.
      */
     private long addCreated(GroupCatalog catalog, List<LocalGroup> groups) {
         parts.table().require(GroupIds.CATALOG_NAME).handle().catchUp(call.remaining());

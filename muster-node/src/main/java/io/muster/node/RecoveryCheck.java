@@ -15,7 +15,10 @@ import java.util.List;
  * finding halts the node with the same message.
  */
 final class RecoveryCheck {
-    /** The text that identifies a codec error about a possible rename. */
+    /**
+     * The text by which a recovery failure is recognized as a possible rename of a stored field or method. The
+     * decoder's error message contains this advice in that case.
+     */
     private static final String RENAME_REMEDY = "add @Formerly(";
 
     private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -24,8 +27,8 @@ final class RecoveryCheck {
     private RecoveryCheck() {}
 
     /**
-     * Waits briefly for the groups to recover their state. Closes the node and throws if recovery failed because of an
-     * undeclared rename.
+     * Waits briefly for the groups to recover their state. Closes the node and throws if recovery failed because the
+     * application renamed a stored field or method without {@code @Formerly}.
      */
     static void await(RunningNode node, Collection<String> groups, NodeEnvironment environment) {
         long deadline = environment.nanoTime() + WAIT_NANOS;

@@ -44,9 +44,11 @@ final class RemoteSnapshots {
     }
 
     /**
-     * Asks all members to pause writes, or to resume them if the length is zero. Does not wait for them.
+     * Asks all members to pause writes for {@code length} during a backup, or to resume writes if it is zero. Does not
+     * wait for replies.
      *
-     * @param outdated a thread-safe collection that receives the members whose release cannot pause
+     * @param outdated a thread-safe collection that receives the members whose Muster version is too old to pause
+     *     writes
      */
     void pause(long attempt, Duration length, Collection<String> outdated) {
         pauses.set(attempt, length);
@@ -83,7 +85,7 @@ final class RemoteSnapshots {
         return new RemoteSnapshot(call, leader, attempt, shard, outdated);
     }
 
-    /** A snapshot that another node keeps open. */
+    /** A shard's snapshot that another node takes and keeps open, so that this node can read it into a backup. */
     private final class RemoteSnapshot implements GroupSnapshot {
         private final BackupCall call;
         private final String node;

@@ -140,7 +140,10 @@ final class ShardMover {
         return changes.isEmpty() ? null : AdminRequest.members(changes);
     }
 
-    /** Returns the address of a member that is in contact and has placement switched on, or an empty text. */
+    /**
+     * Returns the address of a member that can hold a shard replica. Returns an empty string if the member is out of
+     * contact or has not set {@code muster.placement.enabled}.
+     */
     private String address(String id) {
         if (directory == null || !directory.isEnabledOn(id).orElse(false)) {
             return "";
@@ -159,7 +162,10 @@ final class ShardMover {
                 .members();
     }
 
-    /** Transfers the leadership of a placed shard to a node, or to any other voter if the key is 0. */
+    /**
+     * Transfers the leadership of a shard to the node with the given key, or to any other voter if the key is 0. Blocks
+     * until the new leader is known.
+     */
     void transfer(LocalGroup shard, long key, Duration timeout) {
         long present = shard.driver().placement().report().leader();
         until(

@@ -123,7 +123,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void joinOnItsOwnThreadReturnsAtOnce() throws Exception {
+    void joinCalledOnTheRunnersOwnThreadReturnsImmediately() throws Exception {
         runner.start();
         CompletableFuture<Boolean> joined = new CompletableFuture<>();
         duty.mailbox.offer(new Task(() -> joined.complete(runner.join(LONG))));

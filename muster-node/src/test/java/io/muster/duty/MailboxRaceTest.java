@@ -181,19 +181,19 @@ class MailboxRaceTest {
     }
 
     @Test
-    void everyAcceptedItemIsDeliveredByClose() {
+    void itemAcceptedWhileTheMailboxIsClosingIsStillDelivered() {
         senders(Sound::new, 9).with(Scene::close).holds(ROUNDS, MailboxRaceTest::handedOutIfTaken);
     }
 
     @Test
-    void theHarnessDetectsAPushWithoutCompareAndSet() {
+    void raceHarnessCatchesAPlantedBugThatAddsAnItemWithoutCompareAndSet() {
         senders(capacity -> new Careless(false), 9)
                 .with(Scene::collect)
                 .isLost(MailboxRaceTest::everythingOnceAndInOrder);
     }
 
     @Test
-    void theHarnessDetectsANonAtomicClose() {
+    void raceHarnessCatchesAPlantedBugThatClosesTheMailboxNonAtomically() {
         senders(capacity -> new Careless(true), 9).with(Scene::close).isLost(MailboxRaceTest::handedOutIfTaken);
     }
 }

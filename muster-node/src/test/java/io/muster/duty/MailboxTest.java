@@ -71,7 +71,7 @@ class MailboxTest {
     }
 
     @Test
-    void refusesWhenFullAndTakesAgainAfterDraining() {
+    void fullMailboxRefusesItemsUntilItIsDrained() {
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 2, signal);
         assertTrue(mailbox.offer(new Message(0, 0)));
         assertTrue(mailbox.offer(new Message(0, 1)));

@@ -49,7 +49,7 @@ class WakeSignalRaceTest {
     }
 
     @Test
-    void theHarnessDetectsAQueueCheckBeforeTheSleepAnnouncement() {
+    void raceHarnessCatchesAPlantedBugThatChecksTheQueueBeforeAnnouncingSleep() {
         Race.over(Scene::new)
                 .with(Scene::restTooSoon)
                 .with(scene -> scene.mailbox.offer(new Letter()))
@@ -89,7 +89,7 @@ class WakeSignalRaceTest {
     }
 
     @Test
-    void theHarnessDetectsAMissingFence() {
+    void raceHarnessCatchesAPlantedBugThatOmitsAMemoryFence() {
         Race.over(Unfenced::new)
                 .with(Unfenced::rest)
                 .with(Unfenced::wakeIfWaiting)

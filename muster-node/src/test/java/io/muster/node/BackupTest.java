@@ -285,7 +285,7 @@ final class BackupTest {
     }
 
     @Test
-    void aRestoreThatWouldMakeASecondClusterDoesNotStart() {
+    void nodeRefusesToRestoreABackupIfAPeerAlreadyRunsAnotherCluster() {
         byte[] backup = backupOfOneTransfer();
         restore("new1", backup);
         restore("new2", backup);
@@ -356,7 +356,7 @@ final class BackupTest {
     }
 
     @Test
-    void peersWithoutIdsFormOneClusterFromTheSameBackup() {
+    void peersConfiguredByAddressOnlyFormOneClusterFromTheSameBackup() {
         byte[] backup = backupOfOneTransfer();
         String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
         for (int number = 3; number > 0; number--) {
@@ -435,7 +435,7 @@ final class BackupTest {
     }
 
     @Test
-    void aDirectoryKeepsTheNewestBackupsAndAFailureDeletesNone() throws IOException {
+    void onlyASuccessfulBackupDeletesTheOldestBackupsInItsDirectory() throws IOException {
         MusterNode node = start(alone("source"));
         Path backups = Files.createDirectory(directory.resolve("backups"));
         Path foreign = Files.createFile(backups.resolve("a-note.txt"));

@@ -19,7 +19,7 @@ class ConsistentCutTest {
     }
 
     @Test
-    void commitIndexesThatStillChangeAtTheDeadlineAreNotUsed() {
+    void backupAttemptFailsIfCommitIndexesAreStillChangingAtTheDeadline() {
         assertThrows(BackupCall.RetryException.class, () -> ConsistentCut.stableIndexes(rounds::next, () -> true));
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 class LowLatencyTest extends WithCluster {
     @Test
-    void aClusterWithShortTimeoutsElectsReplacesItsLeaderAndLosesNothing() {
+    void clusterWithShortTimeoutsReplacesAKilledLeaderWithoutLosingWrites() {
         cluster = Cluster.of(directory, 3)
                 .with("muster.heartbeat-interval", "50ms")
                 .with("muster.election-timeout", "150ms")

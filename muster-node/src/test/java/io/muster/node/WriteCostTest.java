@@ -82,7 +82,7 @@ class WriteCostTest extends WithCluster {
     }
 
     @Test
-    void writesThatArriveDuringASyncShareSyncsAndFramesAndAllocateLittle() {
+    void burstOfWritesStaysWithinItsBudgetsForFsyncsNetworkFramesAndAllocation() {
         burst(200);
 
         int frames = frames();

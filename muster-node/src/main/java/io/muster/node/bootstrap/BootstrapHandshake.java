@@ -85,7 +85,10 @@ public final class BootstrapHandshake implements HandshakePolicy {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 
-    /** Returns the recent handshake rejections as a suffix for a message; empty if there are none. */
+    /**
+     * Describes why peers have recently rejected this node's handshakes, as text to append to a status message. Returns
+     * an empty string if none has.
+     */
     String rejections() {
         return rejections.text(environment.nanoTime());
     }

@@ -40,7 +40,10 @@ public final class ClusterFormation implements StartupPhase {
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** An answer expires after this time, because another node may have taken over the address. */
+    /**
+     * How long the node id that an address has reported stays valid. It expires because another node may take over the
+     * address.
+     */
     private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
@@ -70,10 +73,10 @@ public final class ClusterFormation implements StartupPhase {
     private long now;
 
     /**
-     * The latest answer of a node.
+     * What a peer reported when this node last asked for its node id.
      *
      * @param bootstraps whether it may be an initial voter
-     * @param counts how many initial voters it knows, or 0 if it does not say
+     * @param counts the number of initial voters that the peer knows, or 0 if it did not report one
      * @param restores whether it holds a backup to restore
      */
     private record Answer(String id, boolean bootstraps, int counts, boolean restores, long at) {}
@@ -107,7 +110,10 @@ public final class ClusterFormation implements StartupPhase {
         this.listed = bare;
     }
 
-    /** Polls discovery, and probes the peer addresses again if that is due. */
+    /**
+     * Refreshes the peer addresses from discovery, and asks each address for its node id. The addresses are asked again
+     * after each completed lookup and at a fixed interval.
+     */
     void ask(long time) {
         now = time;
         List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
@@ -163,7 +169,11 @@ public final class ClusterFormation implements StartupPhase {
                 .toList();
     }
 
-    /** Returns whether all nodes that may form the cluster have answered. */
+    /**
+     * Returns whether enough peers have reported their node ids to bootstrap the cluster. Without discovery, every
+     * configured address must have answered. With discovery, exactly {@code muster.bootstrap.expect} initial voters
+     * must be known.
+     */
     boolean complete() {
         int count = initialVoters().size();
         boolean all = silent().isEmpty();

@@ -19,13 +19,18 @@ record RestoreOffer(String sha256, Stage stage) {
          * that another node restores.
          */
         JOINS,
-        /** The node is able to restore, and waits to learn whether another node will. */
+        /**
+         * The announcing node could restore its backup, but waits to learn whether another node will restore instead.
+         */
         WAITS,
-        /** The node has begun to restore. */
+        /** The announcing node has begun to restore its backup. */
         RESTORES
     }
 
-    /** Returns the offer of a peer, or null if it has none. */
+    /**
+     * Reads from a peer's handshake the announcement that the peer holds a backup to restore. Returns null if there is
+     * none or the peer already belongs to a cluster.
+     */
     static @Nullable RestoreOffer of(Hello peer) {
         List<String> labels = peer.info().labels();
         if (peer.cluster().known() || labels.size() < 3 || !labels.getFirst().equals(MARK)) {

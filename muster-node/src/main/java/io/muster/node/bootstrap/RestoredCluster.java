@@ -32,8 +32,8 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Returns whether a cluster id belongs to a cluster that nodes with this node's peer list have restored from a
-     * backup.
+     * Returns whether {@code cluster} is the id of a cluster that was restored from a backup by nodes with the same
+     * configured peers as this node.
      */
     public boolean matches(ClusterId cluster) {
         return cluster.high() == empty().high() && cluster.low() != empty().low();

@@ -7,10 +7,11 @@ import java.util.Optional;
 /** A phase of startup in which a node waits for answers from its peers before it opens its log. Not thread-safe. */
 public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, RestoreFormation, AutoRepair {
     /**
-     * Evaluates the answers so far and sends the probes that are due.
+     * Checks whether the peers' answers allow this node to bootstrap or join a cluster, and asks the peers again when
+     * that is due.
      *
      * @param now monotonic time in nanoseconds
-     * @return how this node enters its cluster, or empty while it must wait
+     * @return the cluster to bootstrap or join, or empty while the node must keep waiting
      */
     Optional<NodeStorage.Origin> poll(long now);
 

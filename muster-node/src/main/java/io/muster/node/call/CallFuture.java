@@ -27,7 +27,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             this.failure = failure;
         }
 
-        /** Completes the future with this outcome. */
+        /** Completes the enclosing future with the stored value or exception. */
         @Override
         public void run() {
             if (failure != null) {

@@ -43,9 +43,10 @@ public final class CallLimiter {
     }
 
     /**
-     * Admits a call, or refuses it without waiting.
+     * Reserves capacity for a call of {@code size} bytes, without waiting for capacity to become free.
      *
-     * @return null if the call is admitted and must {@link #leave}, otherwise the refusal
+     * @return null on success, in which case the caller must later call {@link #leave}; otherwise the exception with
+     *     which to fail the call
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id) {
         MusterException refusal = ask(size, id);
@@ -64,7 +65,8 @@ public final class CallLimiter {
      * <p>At most {@code muster.limits.queue} callers may wait at a time. Any further caller is rejected immediately.
      *
      * @param deadline the monotonic time in nanoseconds at which to stop waiting
-     * @return null if the call is admitted and must {@link #leave}, otherwise the refusal
+     * @return null on success, in which case the caller must later call {@link #leave}; otherwise the exception with
+     *     which to fail the call
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id, long deadline) {
         if (!waits) {
@@ -153,7 +155,10 @@ public final class CallLimiter {
         }
     }
 
-    /** Refuses all further calls, and those that wait. */
+    /**
+     * Refuses all future calls and the calls that are waiting for capacity. {@code why} creates the exception for each
+     * of them.
+     */
     public void shut(Function<@Nullable CommandId, MusterException> why) {
         shut = why;
         lock.lock();

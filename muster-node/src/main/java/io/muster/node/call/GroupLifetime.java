@@ -43,7 +43,10 @@ public final class GroupLifetime {
         }
     }
 
-    /** Refuses a request that arrived after the deletion. Only the event loop calls this. */
+    /**
+     * Fails a read or write that arrived after the group was deleted. A {@code Request.Run} task is still executed.
+     * Only the event loop calls this.
+     */
     public void refuse(Request request) {
         switch (request) {
             case WriteCall call -> call.fail(deleted(group, call.id));

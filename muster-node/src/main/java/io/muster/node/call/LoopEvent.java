@@ -36,7 +36,10 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** Reports that a batch was applied, with the calls that the event loop must answer. */
+    /**
+     * Tells the event loop that the state machine has applied a batch of entries. Carries the results of the writes
+     * that the loop must still answer.
+     */
     public static final class Applied extends LoopEvent {
         public final long index;
         public final List<AppliedCall> settled;

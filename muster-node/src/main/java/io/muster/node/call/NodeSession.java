@@ -25,8 +25,8 @@ public final class NodeSession {
     private static final int BLOCK = 1 << 9;
 
     /**
-     * The number of newest results that replicas keep even after delivery, so that an immediate retry with the same id
-     * gets the same result.
+     * The number of a session's most recent command results that the replicas keep even after the callers have received
+     * them. An immediate retry with the same command id therefore gets the same result.
      */
     public static final int KEPT = 64;
 
@@ -71,7 +71,10 @@ public final class NodeSession {
         }
     }
 
-    /** Marks a sequence number as answered or abandoned. */
+    /**
+     * Records that the write with the given sequence number has been answered or abandoned, so that the replicas may
+     * later discard its cached result.
+     */
     public void resolve(long number) {
         AtomicLongArray block = block(number);
         int place = (int) (number % BLOCK);
@@ -99,7 +102,7 @@ public final class NodeSession {
      * Marks a sequence number as used. If this method returns true, no command has been sent with the number before, so
      * the call is not a retry.
      *
-     * @return false if the number was used before or is outside the window
+     * @return false if the number was used before or is outside the range of numbers that this session still tracks
      */
     public boolean claim(long number) {
         AtomicLongArray block = block(number);

@@ -76,12 +76,15 @@ public final class RefusalMapper {
         return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
     }
 
-    /** Rebuilds an exception from the leader's message. */
+    /** Converts the text with which the leader refused a forwarded call back into an exception. */
     public static MusterException parse(String text, @Nullable CommandId id, Duration election) {
         return parse(text, "the leader says: ", id, election);
     }
 
-    /** Copies a refusal for another call that fails for the same reason. */
+    /**
+     * Copies the exception with which one call was refused, for another call that fails for the same reason. The copy
+     * carries the command id {@code id}.
+     */
     public static MusterException copyFor(
             MusterException refusal, String how, @Nullable CommandId id, Duration election) {
         String text = text(refusal);

@@ -26,7 +26,10 @@ public final class WriteCall extends Request implements Waiter {
     public volatile byte[] envelope;
 
     public volatile CommandId id;
-    /** This node's session, or null if the caller supplied an id of another session. */
+    /**
+     * The deduplication session to which this write's command id belongs. Null if the caller supplied a command id that
+     * is not from this node's session.
+     */
     public volatile @Nullable NodeSession session;
 
     /**
@@ -62,14 +65,17 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long peer;
 
-    /** Whether an attempt with an unknown outcome may be in a log. */
+    /**
+     * Whether an earlier attempt of this write ended with an unknown outcome, so that the command may still be
+     * committed.
+     */
     @ConfinedTo("loop")
     public boolean ambiguous;
 
     /** Whether the command has been proposed locally or forwarded to a leader at least once. */
     @ConfinedTo("loop")
     public boolean attempted;
-    /** Whether an attempt is in flight. */
+    /** Whether this write has been proposed or forwarded to the leader, and that attempt has no outcome yet. */
     @ConfinedTo("loop")
     public boolean underway;
 
@@ -84,7 +90,10 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public @Nullable MusterException refusal;
 
-    /** Creates an admitted call. The limiter is null for the node's internal calls. */
+    /**
+     * Creates a write for which capacity has already been reserved in {@code admission}. The limiter is null for the
+     * node's internal writes, which are not limited.
+     */
     public WriteCall(int group, Options options, CallFuture<CommandResult> future, @Nullable CallLimiter admission) {
         super(group);
         this.future = future;
@@ -122,12 +131,12 @@ public final class WriteCall extends Request implements Waiter {
             boolean forward,
             @Nullable String key) {}
 
-    /** Returns whether the caller has its answer. */
+    /** Returns whether this write has already succeeded or failed. */
     public boolean settled() {
         return over != 0;
     }
 
-    /** Answers the caller with a result. On any thread. */
+    /** Completes this write with its log index and result, unless it has already ended. Any thread may call this. */
     public void succeed(long index, byte[] result) {
         if (OVER.compareAndSet(this, 0, 1)) {
             NodeSession own = session;

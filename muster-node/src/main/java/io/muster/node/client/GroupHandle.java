@@ -302,7 +302,10 @@ public final class GroupHandle implements Group {
         }
     }
 
-    /** Unwraps the failure of a call. */
+    /**
+     * Returns the {@link MusterException} that is the cause of {@code e}. Throws {@link IllegalStateException} if the
+     * cause has any other type.
+     */
     static MusterException thrown(ExecutionException e) {
         if (e.getCause() instanceof MusterException failure) {
             return failure;
@@ -338,7 +341,7 @@ public final class GroupHandle implements Group {
         return reads.readAsync(options, GroupReads.NO_SESSION, query);
     }
 
-    /** Waits until this node has applied all that is committed now. */
+    /** Waits until this node has applied every entry that the group had committed at the time of the call. */
     public void catchUp(Duration timeout) {
         reads.catchUp(timeout);
     }
@@ -364,7 +367,10 @@ public final class GroupHandle implements Group {
         return typed.results(callAll(typed.encodeAll(commands), options));
     }
 
-    /** Copies and checks the commands now; the returned function submits them. */
+    /**
+     * Validates the commands of a bulk write and copies them into one payload. Nothing is submitted, and no refusal is
+     * reported, until the returned supplier is called.
+     */
     private Supplier<Submitted> bulk(List<byte[]> commands, WriteOptions options, Entry entry) {
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("a bulk write of group " + name + " needs at least one command");
@@ -430,7 +436,10 @@ public final class GroupHandle implements Group {
         return status.get();
     }
 
-    /** Sets the supplier to which {@link #isLocal} delegates. Must be called before the handle is shared. */
+    /**
+     * Sets the check by which {@link #isLocal} tells whether this node holds a replica of the group. Must be called
+     * before other threads can use this handle.
+     */
     public void localWhile(BooleanSupplier holds) {
         local = holds;
     }

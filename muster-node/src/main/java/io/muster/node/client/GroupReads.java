@@ -110,7 +110,10 @@ public final class GroupReads {
             }
         }
 
-        /** Returns whether the state may be read now. */
+        /**
+         * Returns whether the local state is known to be recent enough for this read's consistency level, so that the
+         * query may run now.
+         */
         boolean mayRead() {
             ends = false;
             if (confirmed && (level == Consistency.LINEARIZABLE || level == Consistency.LEASE)) {
@@ -247,9 +250,10 @@ public final class GroupReads {
     }
 
     /**
-     * Reads and waits for the answer.
+     * Blocks until the local state meets the requested consistency level, then runs the query on the calling thread and
+     * returns its result.
      *
-     * @param seen index that the session has seen, or {@link #NO_SESSION}
+     * @param seen the highest log index that the client's session has seen, or {@link #NO_SESSION}
      */
     <T extends @Nullable Object> T read(ReadOptions options, long seen, Supplier<T> query) {
         // Rejected even if this read would not block now, because a command must fail in the same way on every replica.
@@ -322,7 +326,10 @@ public final class GroupReads {
         throw new OverloadedException("muster.limits.queue", Duration.ofMillis(100), null);
     }
 
-    /** Reads asynchronously. The query runs on another thread. */
+    /**
+     * Runs a query on another thread once the local state meets the requested consistency level, and returns a future
+     * of the result.
+     */
     <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, long seen, Supplier<T> query) {
         Reading<T> reading = new Reading<>(options, seen, query);
         return LockedSection.start(environment, () -> {
@@ -374,12 +381,15 @@ public final class GroupReads {
         result.completeExceptionally(failure instanceof MusterException ours ? reading.toCallerFailure(ours) : failure);
     }
 
-    /** Unwraps the failure of an earlier stage. */
+    /** Returns the cause of a {@link CompletionException}, or the throwable itself if it is not such a wrapper. */
     private static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** Completes when this node has applied an index. */
+    /**
+     * Returns a future that completes with the applied index once this node has applied the log up to {@code index}. On
+     * timeout it fails with {@link StaleReadException}.
+     */
     CompletableFuture<Long> whenApplied(long index, Duration timeout) {
         long deadline = environment.nanoTime() + timeout.toNanos();
         CallFuture<Boolean> applied;

@@ -20,7 +20,7 @@ public interface GroupView {
     @Nullable
     String reason();
 
-    /** Returns whether a node is a member and in contact. */
+    /** Returns whether a node is a member of the group and is currently reachable from this node. */
     default boolean reached(long member) {
         return false;
     }

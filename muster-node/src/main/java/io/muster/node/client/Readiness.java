@@ -31,7 +31,7 @@ public final class Readiness {
      * @param text the description of the reason
      */
     public record Reason(String code, String text) {
-        /** Splits a message that starts with its code. */
+        /** Parses a message that consists of an error code, a space and a description. */
         static Reason of(String message) {
             int space = message.indexOf(' ');
             return space < 0

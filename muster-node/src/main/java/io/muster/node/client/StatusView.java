@@ -111,7 +111,7 @@ public final class StatusView {
         return Abandonment.applies(context, seen);
     }
 
-    /** Returns whether a node is a member and in contact. */
+    /** Returns whether a node is a member of the group and is currently reachable from this node. */
     public boolean reached(PublishedStatus seen, long key) {
         return seen.status().membership().member(key) != null && failureDetector.alive(key);
     }
@@ -129,12 +129,18 @@ public final class StatusView {
         return caughtUp ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
     }
 
-    /** Returns why this node is not ready by the configured standard, or null if it is ready. */
+    /**
+     * Returns why this node is not ready to serve the group, or null if it is ready. The {@code muster.health} settings
+     * define what counts as ready.
+     */
     public Readiness.@Nullable Reason readiness(PublishedStatus seen, GroupStateMachine state, long now) {
         return readiness.check(seen, state, quorum(seen, now), lagMillis(seen, state, now));
     }
 
-    /** Returns the result of {@link #readiness} as text. */
+    /**
+     * Returns why this node is not ready to serve the group, as an error code and a description, or null if it is
+     * ready.
+     */
     @Nullable
     String reason(PublishedStatus seen, GroupStateMachine state, long now) {
         Readiness.Reason reason = readiness(seen, state, now);
@@ -236,7 +242,7 @@ public final class StatusView {
         return members;
     }
 
-    /** Returns the labels of all nodes. */
+    /** Returns the labels of all nodes. Labels are strings that each node announces about itself to its peers. */
     public MemberLabels labels() {
         return context.peerAdmission().peerRegistry().labels();
     }

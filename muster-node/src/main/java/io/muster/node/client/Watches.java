@@ -49,11 +49,17 @@ public final class Watches implements Conditions {
     interface Watch<T> {
         CallFuture<T> future();
 
-        /** Evaluates the condition on the event loop, and returns whether the watch can be removed. */
+        /**
+         * Tests the condition that a caller is waiting for. Returns true if the wait has ended and need not be checked
+         * again. Runs on the event loop.
+         */
         boolean over(GroupView now);
     }
 
-    /** A watch whose function returns null until the condition is met. */
+    /**
+     * A caller's wait for a condition on the group. The first non-null value that {@code condition} returns completes
+     * {@code future}.
+     */
     private record Plain<T>(Function<GroupView, @Nullable T> condition, CallFuture<T> future) implements Watch<T> {
         @Override
         public boolean over(GroupView now) {
@@ -69,8 +75,8 @@ public final class Watches implements Conditions {
     }
 
     /**
-     * Creates an empty set of watches for a group. They are evaluated against {@code view} until {@link #setView}
-     * replaces it.
+     * Creates the object through which callers wait for conditions on a group, such as the election of a leader. The
+     * conditions are tested against {@code view} until {@link #setView} replaces it.
      */
     public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView view) {
         this.notices = new NoticeHub(group, environment);
@@ -92,7 +98,10 @@ public final class Watches implements Conditions {
         view = other;
     }
 
-    /** Completes the watches whose condition is met, and removes finished ones. Must not be called concurrently. */
+    /**
+     * Tests each condition that a caller is waiting for, and completes the caller's future if it holds. Waits that have
+     * ended are removed. Must not be called concurrently.
+     */
     public void evaluate() {
         if (!open.isEmpty()) {
             GroupView now = view;
@@ -106,7 +115,10 @@ public final class Watches implements Conditions {
         }
     }
 
-    /** Evaluates all conditions a last time, and fails the remaining watches. */
+    /**
+     * Ends all waits for conditions on the group. A wait whose condition now holds completes normally, and the others
+     * fail with {@code why}.
+     */
     public void close(MusterException why) {
         closed = why;
         evaluate();
@@ -140,9 +152,9 @@ public final class Watches implements Conditions {
     }
 
     /**
-     * Waits for a leader.
+     * Waits until this node knows a leader of the group, and returns the leader's node id.
      *
-     * @throws NoQuorumException if there is none at the deadline, with the reason
+     * @throws NoQuorumException if no leader is known when the timeout expires
      */
     public String awaitLeader(Duration timeout) {
         LockedSection.forbid("a leader");

@@ -59,7 +59,9 @@ final class CheckpointHistory {
         this.digestedAt = context.now();
     }
 
-    /** Discards all checkpoints, after the state was replaced. */
+    /**
+     * Discards the hashes kept for comparison with other replicas. Called after this replica's state has been replaced.
+     */
     void restart(long logMillis) {
         kept.clear();
         trail = new ResultTrail(state.lastIndex());
@@ -69,7 +71,7 @@ final class CheckpointHistory {
     /**
      * Sets the factors that determine how often the whole state is hashed.
      *
-     * @param groups how many groups share the applier's time
+     * @param groups the number of groups that share this group's applier thread
      * @param differs whether replicas are known to differ, which justifies hashing even if it is slow
      */
     void pace(int groups, boolean differs) {
@@ -101,8 +103,8 @@ final class CheckpointHistory {
     }
 
     /**
-     * Hashes the state of a group that gets no writes, and returns the new checkpoint. Returns null if the previous
-     * hash is too recent, or if the checkpoint equals the previous one.
+     * Hashes the state of a group that receives no writes, and returns the hashes to compare with other replicas.
+     * Returns null if the state was hashed too recently or the hashes have not changed.
      */
     @Nullable
     Own takeIdle() {

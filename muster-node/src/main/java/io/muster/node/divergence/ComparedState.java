@@ -15,7 +15,9 @@ public interface ComparedState {
     /** Returns the members as of the last applied entry. */
     Payload members();
 
-    /** Returns the index of the last entry in the state, also in the middle of a batch. */
+    /**
+     * Returns the index of the last applied entry. The value is exact even while a batch of entries is being applied.
+     */
     long lastIndex();
 
     /** Writes the state in the format of a snapshot. */

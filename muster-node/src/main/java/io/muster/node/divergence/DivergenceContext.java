@@ -37,8 +37,8 @@ public record DivergenceContext(
     }
 
     /**
-     * Returns the maximum size of a state that a repair transfers. It is limited because both nodes hold the encoded
-     * state in memory.
+     * Returns the maximum size in bytes of a state that is copied from a peer to repair a diverged replica. The size is
+     * limited because both nodes hold the encoded state in memory.
      */
     static long transferBytesMax() {
         return Math.min(TRANSFER_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);

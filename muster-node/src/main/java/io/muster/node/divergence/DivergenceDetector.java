@@ -72,7 +72,11 @@ public final class DivergenceDetector {
         return quarantined;
     }
 
-    /** Records an entry right after it was applied. The hash is 0 unless the entry ran a command. */
+    /**
+     * Records the result hash of an entry that was just applied, for comparison with other replicas. {@code resultHash}
+     * is 0 if the entry ran no command. During a repair, keeps the entry instead, to apply it again to the downloaded
+     * state.
+     */
     public void onApplied(Entry entry, long resultHash, String method, long logMillis) {
         term = entry.term();
         this.logMillis = logMillis;
@@ -107,7 +111,10 @@ public final class DivergenceDetector {
         }
     }
 
-    /** Handles a {@link PeerMessage}. Returns whether it completed a repair. */
+    /**
+     * Handles a peer's {@link PeerMessage}: a report of its state hashes, a request for this replica's state, or a
+     * chunk of its state. Returns true if the message completed the repair of this replica's diverged state.
+     */
     public boolean onMessage(long peer, Payload payload) {
         StateRepair running = repair;
         switch (PeerMessage.decode(payload)) {

@@ -19,7 +19,10 @@ public sealed interface PeerMessage {
      */
     long TOKEN = Long.MIN_VALUE;
 
-    /** The hashes of the sender, which runs the given release of the application. */
+    /**
+     * A message with the hashes of the sender's state and command results at one log index, for comparison with the
+     * receiver's. {@code release} identifies the sender's application version.
+     */
     record Report(long release, Checkpoint checkpoint) implements PeerMessage {}
 
     /**

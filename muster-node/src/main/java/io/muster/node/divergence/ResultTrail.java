@@ -40,7 +40,10 @@ final class ResultTrail {
         return new Checkpoint(from + size, from, hash, state, null);
     }
 
-    /** Encodes the result hashes of the entries up to a log index. */
+    /**
+     * Encodes the recorded hash of each entry's result, up to log index {@code index}. A peer uses these hashes to find
+     * the first entry at which its results differ.
+     */
     Payload encode(long index) {
         ByteBuffer bytes = ByteBuffer.allocate(Short.BYTES * (int) (index - from));
         bytes.asShortBuffer().put(hashes, 0, (int) (index - from));

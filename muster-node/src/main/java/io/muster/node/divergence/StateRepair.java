@@ -97,7 +97,10 @@ final class StateRepair {
         return attempts > ATTEMPTS_MAX;
     }
 
-    /** Retries a stalled transfer. */
+    /**
+     * Restarts the download of a healthy replica's state if the last request has timed out. Before the timeout, repeats
+     * the request if no chunk has arrived yet.
+     */
     void tick() {
         ByteBuffer bytes = received;
         if (bytes != null && !bytes.hasRemaining()) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * started and has not begun yet. It takes over when the running thread blocks or a carrier is free. Thread-safe.
  */
 public final class AnswerRunner {
-    /** The name of the threads that run callers' stages. */
+    /** The name of the threads that complete the futures of asynchronous calls, and so run the callers' callbacks. */
     public static final String THREAD = "muster-answer";
 
     /** The instance that all nodes in this process share. */

@@ -39,7 +39,10 @@ public final class ContainerContext {
         this.contextual = contextual;
     }
 
-    /** Returns the context of the calling thread, or {@link #NONE}. */
+    /**
+     * Returns the application server's context of the calling thread, such as its {@code java:comp} names, so that
+     * other threads can run in it. Returns {@link #NONE} outside an application server.
+     */
     @SuppressWarnings("BanJNDI") // the name is a constant
     public static ContainerContext capture() {
         try {

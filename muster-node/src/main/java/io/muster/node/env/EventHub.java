@@ -50,7 +50,10 @@ public final class EventHub {
         this.secondBegan = environment.nanoTime();
     }
 
-    /** Adds a listener. The first listener also receives the events that were queued before. */
+    /**
+     * Adds a listener for cluster events, and returns a handle that removes it. The first listener also receives the
+     * events that were queued while there was no listener.
+     */
     public AutoCloseable listen(Consumer<ClusterEvent> listener) {
         listeners.add(listener);
         start();

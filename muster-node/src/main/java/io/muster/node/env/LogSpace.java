@@ -2,7 +2,7 @@ package io.muster.node.env;
 
 /** How much disk space the log has left. */
 public enum LogSpace {
-    /** No shortage is known. */
+    /** The log has enough disk space, as far as is known. */
     AMPLE,
     /**
      * The current log segment file is nearly full. If the next segment cannot be allocated, the remaining space is used

@@ -31,11 +31,17 @@ public final class NodeHealth {
         LOG,
         /** The state machine has failed while applying an entry or loading a snapshot. */
         APPLIER,
-        /** Any other component, which indicates a bug in Muster. */
+        /**
+         * The failure arose in a component that has no constant of its own, such as the event loop. This indicates a
+         * bug in Muster.
+         */
         NODE
     }
 
-    /** The failed component, the kind of storage failure if it is the log, and the message. */
+    /**
+     * The failure that halted the node. {@code part} is the component that failed, and {@code text} is the message.
+     * {@code reason} is meaningful only if the log failed.
+     */
     private record Failure(Part part, StorageException.Reason reason, String text, long index) {
         /**
          * Returns the failure message without a leading {@link ApplyHaltedException} error code. The constructor of

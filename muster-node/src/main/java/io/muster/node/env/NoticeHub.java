@@ -142,7 +142,10 @@ public final class NoticeHub {
         }
     }
 
-    /** The queue of one subscriber, guarded by the hub's lock. */
+    /**
+     * One subscriber and its queue of undelivered notifications. The lock of the enclosing {@code NoticeHub} guards the
+     * queue.
+     */
     private final class Subscription implements AutoCloseable {
         private final Subscriber subscriber;
         private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();

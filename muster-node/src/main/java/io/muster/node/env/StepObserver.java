@@ -12,10 +12,13 @@ public interface StepObserver {
     /** Called when a replica has been created from storage, before its first step. */
     void created(ReplicaConfig config, Status status);
 
-    /** Called before a replica takes a step. */
+    /** Called before a group's Raft replica processes an input. */
     void stepping(int group, Input input);
 
-    /** Called after a step, before its effects are executed. The list must not be retained or modified. */
+    /**
+     * Called after a group's Raft replica has processed an input, and before the resulting effects are executed. The
+     * list of effects must not be retained or modified.
+     */
     void stepped(int group, Input input, List<Effect> effects, Status status);
 
     /** Called just before linearizable reads with a confirmed read index may run. */

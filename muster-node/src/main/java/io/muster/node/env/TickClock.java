@@ -81,7 +81,7 @@ public final class TickClock {
                 (int) lease);
     }
 
-    /** Returns the nanoseconds without a message after which a peer counts as silent. */
+    /** Returns the nanoseconds without a message after which a peer counts as unreachable. */
     public long silence(MusterConfig.Timing timing) {
         return timing(timing, 1).silentTicks() * tickNanos;
     }

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 public final class GroupCatalog implements StateMachine<GroupCatalog.Order, GroupCatalog.Answer> {
     private static final long IDS = 1L << 31;
 
-    /** A command of the catalog. */
+    /** A replicated command that changes the list of groups created at run time. */
     public sealed interface Order {}
 
     /**
@@ -60,11 +60,13 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Left(String name, int id, long node, long term, long index, byte[] members) implements Order {}
 
-    /** The outcome of a command. */
+    /** The outcome of a command that creates or deletes a group. */
     public enum Verdict {
-        /** The catalog is in the requested state. */
+        /** The command has succeeded, or the list of groups was already as the command requested. */
         DONE,
-        /** There is a group of that name and of another kind. */
+        /**
+         * The group was not created, because a group with the same name and a different kind of state machine exists.
+         */
         OTHER_KIND,
         /** The group was not created, because a deleted group of the same name is still shutting down. */
         ENDING,
@@ -73,17 +75,20 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
          * must read the catalog again and retry.
          */
         CHANGED,
-        /** There are too many groups. */
+        /** The group was not created, because the maximum number of groups has been reached. */
         TOO_MANY
     }
 
-    /** The result of a command, with the id and kind of the affected group. The id is 0 if there is none. */
+    /**
+     * The result of a command that creates or deletes a group, with the group's id and its kind of state machine. The
+     * id is 0 if no such group exists.
+     */
     public record Answer(Verdict verdict, int id, String kind) {}
 
     /**
-     * The catalog's entry for one group.
+     * The description of one group that was created at run time.
      *
-     * @param id the negative id in log records and frames
+     * @param id the number that identifies the group in log records and network frames; always negative
      * @param deleted whether the group is deleted and only reserves its name
      * @param members the encoded Raft configuration of the group. This is the initial configuration until a node
      *     reports a newer one when stopping the deleted group. {@code term} and {@code index} identify the
@@ -145,7 +150,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         return ended.get();
     }
 
-    /** Returns a counter that increases whenever the catalog changes. */
+    /** Returns a counter that increases with every change to the list of groups created at run time. */
     public long version() {
         return version.get();
     }

@@ -58,7 +58,10 @@ public record GroupFactory(
         return node.config();
     }
 
-    /** Creates a group. The caller must add it to the event loop. */
+    /**
+     * Creates this node's components for one Raft group, including its state machine and replica. The caller must add
+     * the group to the event loop.
+     */
     public LocalGroup make(
             String name, int id, CommandHandler handler, Restored restored, GroupLifetime lifetime, Watches waiting) {
         // A witness keeps the catalog's state, because it must know which groups exist.

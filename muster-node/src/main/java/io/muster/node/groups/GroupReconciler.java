@@ -58,7 +58,10 @@ public final class GroupReconciler {
     /** The maximum number of groups started at once, so that heartbeats are not delayed. */
     private static final int BATCH = 64;
 
-    /** One group of the catalog on this node. */
+    /**
+     * Tracks this node's replica of a group created at run time, from the opening of its log to the deletion of its
+     * data.
+     */
     private static final class CreatedGroup {
         private final String name;
         private final int id;
@@ -75,8 +78,8 @@ public final class GroupReconciler {
 
         private Payload members;
         /**
-         * The earliest time at which this node may report to the catalog that it has stopped its replica of the deleted
-         * group.
+         * The earliest time at which this node may next tell the {@link GroupCatalog} that its replica of this group
+         * has stopped. Used only after the group has been deleted.
          */
         private long reportAt;
 
@@ -95,7 +98,10 @@ public final class GroupReconciler {
         }
     }
 
-    /** A group whose log has been read. The handler is null if its state machine could not be created. */
+    /**
+     * A group whose log has been read and which now waits to be started. If its state machine could not be created,
+     * {@code handler} is null and {@code problem} says why.
+     */
     private record Ready(CreatedGroup created, @Nullable CommandHandler handler, String problem, Restored restored) {}
 
     private final GroupFactory factory;
@@ -141,7 +147,10 @@ public final class GroupReconciler {
         this.timeoutNanos = factory.config().timing().electionTimeout().toNanos();
     }
 
-    /** Starts and stops groups to match the catalog. Called on every tick. */
+    /**
+     * Starts this node's replicas of newly created groups and stops those of deleted groups, as listed in the {@link
+     * GroupCatalog}. Called on every tick.
+     */
     public void tick(long now) {
         if (!isCaughtUp()) {
             return;
@@ -225,7 +234,10 @@ public final class GroupReconciler {
         }
     }
 
-    /** Creates the state machines, which runs user code, and then has the log thread open the groups. */
+    /**
+     * Creates the state machine of each new group, which runs application code. Then asks the log thread to initialize
+     * and read the groups' logs, after which the groups can start.
+     */
     private void open(List<CreatedGroup> fresh, Map<Integer, String> wanted) {
         Map<Integer, CommandHandler> handlers = new TreeMap<>();
         Map<Integer, String> problems = new TreeMap<>();
@@ -352,7 +364,11 @@ public final class GroupReconciler {
         }
     }
 
-    /** Advances the shutdown of a deleted group, and returns whether it is complete. */
+    /**
+     * Performs the next step in removing a deleted group: stopping its replica, reporting that to the {@link
+     * GroupCatalog}, or deleting its data. Returns true once all steps are done and the catalog no longer lists the
+     * group.
+     */
     private boolean ended(CreatedGroup created, long now) {
         LocalGroup localGroup = created.localGroup;
         if (!created.opened) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The event loop replaces the map on each change; any thread may read it.
  */
 public final class GroupTable {
-    /** Why the group with this id cannot run here. */
+    /** The id of a group that cannot run on this node, and the error message that explains why. */
     private record Absence(int id, String why) {}
 
     private final Map<String, LocalGroup> staticGroups;
@@ -44,14 +44,14 @@ public final class GroupTable {
         return all;
     }
 
-    /** Returns the groups that run as long as the node. */
+    /** Returns, by name, the groups that were declared at startup as opposed to created at run time. */
     public Map<String, LocalGroup> staticGroups() {
         return staticGroups;
     }
 
     /**
-     * Returns the static groups that have a replica on every member. This excludes shards that are placed on selected
-     * nodes.
+     * Returns the groups that were declared at startup and have a replica on every member. This excludes shards that
+     * are replicated on selected nodes only.
      */
     public List<LocalGroup> commonGroups() {
         return staticGroups.values().stream()
@@ -67,7 +67,10 @@ public final class GroupTable {
         return kinds;
     }
 
-    /** Returns the names of all groups except the catalog. */
+    /**
+     * Returns the names of this node's groups, except the internal catalog group, which lists the groups created at run
+     * time.
+     */
     public List<String> names() {
         return all.keySet().stream()
                 .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
@@ -84,8 +87,8 @@ public final class GroupTable {
      * Returns a group that runs on this node.
      *
      * @throws IllegalArgumentException if the name is unknown and groups cannot be created
-     * @throws GroupException if it does not exist, or not here
-     * @throws NotReadyException if this node does not know yet which groups there are
+     * @throws GroupException if the group does not exist or cannot run on this node
+     * @throws NotReadyException if the group has not started yet, or this node's list of groups is not up to date yet
      */
     public LocalGroup require(String name) {
         LocalGroup localGroup = all.get(name);
@@ -108,7 +111,10 @@ public final class GroupTable {
         throw new GroupException(GroupException.Reason.GONE, name, "this node knows no such group", null);
     }
 
-    /** Records that the local catalog has caught up with its leader. Only the event loop calls this. */
+    /**
+     * Records that this node's copy of the group catalog, the replicated list of groups created at run time, is up to
+     * date. Only the event loop calls this.
+     */
     void known() {
         known = true;
     }
@@ -125,7 +131,9 @@ public final class GroupTable {
         all = Collections.unmodifiableMap(next);
     }
 
-    /** Notes why a group cannot run here. */
+    /**
+     * Stores the reason why a group cannot run on this node, as the error message for callers that look the group up.
+     */
     void absent(String name, int id, String why) {
         Map<String, Absence> next = new TreeMap<>(absences);
         next.put(name, new Absence(id, why));

@@ -50,7 +50,10 @@ final class ReplicaDrop {
         group.driver().freeze();
     }
 
-    /** Advances the removal, and returns whether an empty replica has replaced the old one. Called on every tick. */
+    /**
+     * Continues to delete the log, state and snapshots of this node's replica of the group. Returns true once that is
+     * done and an empty replica has taken its place. Called on every tick.
+     */
     boolean tick(long now) {
         int id = group.driver().id();
         if (!running && now - startAt >= 0) {

@@ -108,8 +108,9 @@ public final class ShardDirectory {
     }
 
     /**
-     * Processes received leader reports, advances replica removals, and sends this node's reports when due. Called on
-     * every tick.
+     * Processes the reports in which other nodes announce the members of the shards that they lead, and periodically
+     * sends this node's own. Also continues to delete the local replicas of shards that have removed this node. Called
+     * on every tick.
      */
     public void tick(long now) {
         if (!received.isEmpty()) {

@@ -10,8 +10,8 @@ public final class Abandonment {
     private Abandonment() {}
 
     /**
-     * Returns whether the node is about to stop and can reach neither another leader nor a quorum of the group.
-     * Thread-safe.
+     * Returns true if the group's pending calls should fail now instead of waiting. That is the case if this node is
+     * about to stop and can reach neither a leader on another node nor a quorum. Thread-safe.
      */
     public static boolean applies(NodePorts node, PublishedStatus seen) {
         if (!node.stopAnnounced()) {

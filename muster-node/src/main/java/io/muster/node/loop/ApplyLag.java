@@ -31,7 +31,7 @@ public final class ApplyLag {
     private record Missing(long upTo, long since) {}
 
     /**
-     * The current lag.
+     * A measurement of how far this node's state machine lags behind the leader's commit index.
      *
      * @param since when this node learned of its oldest unapplied commit, in nanoseconds; 0 if there is none
      * @param upTo the newest unapplied commit index; 0 if there is none
@@ -41,7 +41,10 @@ public final class ApplyLag {
         static final Seen NOTHING = new Seen(0, 0, false);
     }
 
-    /** Treats messages received up to a tick as stale, because they may have been buffered during a pause. */
+    /**
+     * Records that messages received up to {@code untilTick} do not prove that this node has caught up. They may be old
+     * messages that were buffered while the process was paused.
+     */
     void away(long untilTick) {
         awayUntil = Math.max(awayUntil, untilTick);
     }
@@ -85,7 +88,7 @@ public final class ApplyLag {
     }
 
     /**
-     * Updates and returns the lag.
+     * Records the current applied and commit indexes, and returns how far the state machine lags behind the leader.
      *
      * @param committed the leader's commit index, or 0 if unknown
      * @param current whether an entry of the current term is applied; until then the leader's commit index may be too

@@ -146,7 +146,10 @@ public final class GroupDriver {
         publish();
     }
 
-    /** Replaces the frozen replica with an empty one. */
+    /**
+     * Starts an empty Raft replica in place of the one that {@link #freeze} stopped, after that replica's log and state
+     * have been deleted.
+     */
     public void reopen(Restored empty) {
         begin();
         open(empty);
@@ -186,7 +189,10 @@ public final class GroupDriver {
         return coordinator;
     }
 
-    /** Submits another thread's request, or refuses it if the group has been deleted meanwhile. */
+    /**
+     * Submits a request for a membership change or leadership transfer. Refuses the request if the group was deleted
+     * while the request was queued for the event loop.
+     */
     public void ask(AdminRequest adminRequest, MembershipCoordinator.Answer answer) {
         MusterException gone = groupContext.lifetime().gone(null);
         if (gone == null) {
@@ -332,7 +338,10 @@ public final class GroupDriver {
         }
     }
 
-    /** Handles a call or a reply from another node. */
+    /**
+     * Dispatches a peer's message that is not part of the Raft protocol itself: a forwarded request or its reply, a
+     * snapshot transfer message, or a comparison of state hashes.
+     */
     void received(long peer, Call call) {
         begin();
         switch (call) {

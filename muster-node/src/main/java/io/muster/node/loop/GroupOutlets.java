@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The destinations of the effects of a {@link GroupDriver}. */
 interface GroupOutlets {
-    /** Returns the write batch of this loop iteration. */
+    /** Returns the list in which all groups collect their log writes during the current iteration of the event loop. */
     List<Write> writeBatch();
 
     /** Returns the mailbox of the log thread. */
@@ -19,7 +19,7 @@ interface GroupOutlets {
     /** Returns the mailbox of a group's applier. */
     Mailbox<ApplyTask> applier(int group);
 
-    /** Returns the mailbox for snapshot transfers. */
+    /** Returns the task queue of the snapshot thread, which stores, sends and downloads snapshots. */
     Mailbox<SnapshotTask> snapshotWorker();
 
     /** Returns the mailbox for received snapshot chunks. */
@@ -37,7 +37,7 @@ interface GroupOutlets {
     /** Returns the time of this loop iteration, in nanoseconds. */
     long now();
 
-    /** Returns the number of the current tick. */
+    /** Returns the event loop's current time in ticks, the unit of the Raft timers. */
     long tick();
 
     /** Schedules {@link GroupDriver#finish} for the end of this loop iteration. */

@@ -110,12 +110,15 @@ final class GroupScheduler {
         next = groups.length == 0 ? 0 : (next + turns) % groups.length;
     }
 
-    /** Records that a group has work to finish at the end of the iteration. */
+    /** Schedules a call of {@link GroupDriver#finish} for the group at the end of the current event loop iteration. */
     void busy(GroupDriver group) {
         busy.add(group);
     }
 
-    /** Finishes the iteration for all busy groups, and returns their highest term. */
+    /**
+     * Calls {@link GroupDriver#finish} on each group that had work in this iteration of the event loop. Returns the
+     * highest Raft term among those groups, or 0 if there were none.
+     */
     long finish() {
         mergeAdded();
         long term = 0;

@@ -29,7 +29,10 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
                                 .allMatch(peer -> leading.membership().member(peer.peer()) != null));
     }
 
-    /** Returns whether this report proves that a node is not a member as of {@link #commit}. */
+    /**
+     * Returns whether this report proves that a node was not a member of the shard when the entry {@link #commit} was
+     * committed.
+     */
     public boolean excludes(long node) {
         return settled && members.member(node) == null;
     }

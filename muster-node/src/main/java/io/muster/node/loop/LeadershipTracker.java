@@ -99,7 +99,10 @@ final class LeadershipTracker {
         }
     }
 
-    /** Publishes {@code LeadershipLost} if {@code LeadershipAcquired} was published for this term. */
+    /**
+     * Records that this node no longer leads the group. Publishes a {@code LeadershipLost} event if a {@code
+     * LeadershipAcquired} event was published for the term.
+     */
     void release() {
         commits.leadershipEnded();
         if (acquired) {

@@ -21,12 +21,15 @@ public final class LogControl {
         this.outlets = outlets;
     }
 
-    /** Runs a query on the log thread. */
+    /** Queues {@code query} to run against the log store on the log thread, and returns without waiting for it. */
     public void query(Consumer<LogStore> query) {
         outlets.log().offer(new LogTask.Query(query));
     }
 
-    /** Discards the log entries that a snapshot covers. Does nothing unless it is the replica's current snapshot. */
+    /**
+     * Discards the log entries that the snapshot {@code mark} covers. Does nothing unless {@code mark} is the replica's
+     * latest snapshot.
+     */
     public void compact(SnapshotMark mark) {
         long index = mark.last().index();
         if (!lifetime.over()

@@ -69,9 +69,12 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         record CallsDown(long peer) implements Arrival {}
     }
 
-    /** The callbacks from the event loop to the node's supervisor. */
+    /**
+     * The callbacks through which the event loop delegates node-wide work, such as periodic checks and halting the
+     * node.
+     */
     public interface Supervisor {
-        /** Called once a tick, on the loop. */
+        /** Called on the event loop at every timer tick, to run the node's periodic work. */
         void ticked(long nowNanos);
 
         /**
@@ -80,7 +83,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
          */
         boolean mayCount(long peer);
 
-        /** Called when a probe has identified the node at an address. */
+        /**
+         * Called when a probe, which is a short connection for one handshake, has found out which node listens at an
+         * address.
+         */
         void identified(PeerAddress address, Hello who);
 
         /** Called when a peer asks for this node's wall-clock time or reports its own. */

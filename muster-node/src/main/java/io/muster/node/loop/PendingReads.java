@@ -49,7 +49,7 @@ final class PendingReads {
     /**
      * Creates the read queue of a group.
      *
-     * @param seed the first request id, which differs for each incarnation of the node
+     * @param seed the first id for ReadIndex requests, which differs for each start of the node
      * @param admitted receives the read index just before the reads may run
      */
     PendingReads(NodePorts node, long seed, Consumer<Input> replica, LongConsumer admitted, ReadLeases readLeases) {
@@ -187,7 +187,10 @@ final class PendingReads {
         readLeases.roundOpen(!quorum.asking.isEmpty());
     }
 
-    /** Returns whether any read is pending, so that the group needs ticks. */
+    /**
+     * Returns whether any read is pending. If so, the group needs timer ticks to retry reads and enforce their
+     * deadlines.
+     */
     boolean waits() {
         return quorum.waits() || leader.waits() || !confirmed.isEmpty();
     }
@@ -205,7 +208,7 @@ final class PendingReads {
         laneOf(id).refused(id, refusal, now);
     }
 
-    /** Releases the reads that wait for this index or a lower one. */
+    /** Lets the reads run that were waiting for the state machine to apply {@code index} or a lower log index. */
     void applied(long index) {
         for (Confirmed next = confirmed.peek(); next != null && next.index <= index; next = confirmed.peek()) {
             admit(confirmed.remove());
@@ -232,7 +235,10 @@ final class PendingReads {
         }
     }
 
-    /** Repeats open requests when the leader changes, because the old leader will not answer them. */
+    /**
+     * Records the new leader's key, which is 0 if no leader is known. Unanswered ReadIndex requests are sent again to a
+     * new leader, because the old one will not answer them.
+     */
     void leaderIs(long key, long now) {
         leaderKnown = key != 0;
         if (leaderKnown) {

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReadLeases {
     private volatile boolean roundOpen;
     /**
-     * A lease of this node, in its own monotonic time.
+     * A leader lease, during which this node may serve reads without contacting a quorum. Times are in this node's
+     * monotonic nanoseconds.
      *
-     * @param until end of the lease
+     * @param until the time at which the lease expires
      * @param renewAt the time from which a reader should request a renewal, so that the lease is extended before it
      *     expires
      * @param index the index that must be applied before a read
@@ -24,12 +25,18 @@ public final class ReadLeases {
     private volatile long caughtUpAt;
     private volatile boolean known;
 
-    /** Sets the lease, or clears it with null. Only the event loop calls this. */
+    /**
+     * Sets the leader lease that reading threads see, or clears it if {@code held} is null. Only the event loop calls
+     * this.
+     */
     public void lease(@Nullable Lease held) {
         lease = held;
     }
 
-    /** Publishes the replica's lease, which is null if it has none. Only the event loop calls this. */
+    /**
+     * Makes the replica's leader lease visible to reading threads, with its ticks converted to monotonic time. {@code
+     * granted} is null if the replica holds no lease. Only the event loop calls this.
+     */
     void hold(io.muster.raft.@Nullable Lease granted, int ticks, LongUnaryOperator timeOf) {
         Lease held = lease;
         if (granted == null) {
@@ -55,7 +62,7 @@ public final class ReadLeases {
         }
     }
 
-    /** Returns this node's lease, which may have expired, or null if it has none. */
+    /** Returns this node's leader lease, which may have expired, or null if the node has none. */
     public @Nullable Lease lease() {
         return lease;
     }

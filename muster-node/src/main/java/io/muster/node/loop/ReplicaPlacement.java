@@ -75,7 +75,10 @@ public final class ReplicaPlacement {
         return holds;
     }
 
-    /** Returns the newest report from the shard's leader. Thread-safe. */
+    /**
+     * Returns the latest report in which the shard's leader announced itself and the shard's members, or {@link
+     * LeaderReport#NONE} if none has arrived. Thread-safe.
+     */
     public LeaderReport report() {
         return report;
     }
@@ -126,7 +129,10 @@ public final class ReplicaPlacement {
         return next ? null : report;
     }
 
-    /** Returns the highest index known to be committed, also if this replica lacks it. */
+    /**
+     * Returns the highest log index that this node knows to be committed, even if the local log does not contain that
+     * entry.
+     */
     long knownCommit(Status status) {
         return Math.max(
                 Math.max(status.commit(), status.leaderCommit()),

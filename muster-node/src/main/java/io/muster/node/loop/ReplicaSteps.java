@@ -59,14 +59,17 @@ final class ReplicaSteps {
         }
     }
 
-    /** Tells the observer that linearizable reads may run. */
+    /**
+     * Tells the simulator's {@link StepObserver}, if there is one, that linearizable reads with the read index {@code
+     * index} are about to run.
+     */
     void reading(long index, long applied) {
         if (observer != null) {
             observer.reading(group, index, applied);
         }
     }
 
-    /** Discards all further input. */
+    /** Stops passing inputs to the Raft replica. Later inputs are discarded. */
     void freeze() {
         frozen = true;
     }

@@ -48,9 +48,10 @@ final class StatusPublisher {
     }
 
     /**
-     * Publishes a new status.
+     * Makes the replica's latest status visible to other threads, and publishes an event for each membership change
+     * since the previous call.
      *
-     * @param proposals entries that this node proposed and has not applied yet
+     * @param proposals the number of entries that this node proposed and has not applied yet
      * @param tick the latest tick that the replica has seen
      */
     void publish(Status status, @Nullable LeaderReport remote, int proposals, long tick, long now) {

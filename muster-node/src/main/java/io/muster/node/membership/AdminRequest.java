@@ -113,7 +113,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return open;
     }
 
-    /** Returns the voters after the given changes. */
+    /** Returns, by node key, the members that would be voters after the membership changes in {@code open}. */
     private static Map<Long, MemberInfo> voters(
             Membership group, List<Membership.Change> open, BiFunction<Long, MemberInfo, MemberInfo> completed) {
         Map<Long, MemberInfo> voters = new TreeMap<>();

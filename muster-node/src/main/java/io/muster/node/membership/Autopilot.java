@@ -49,7 +49,10 @@ final class Autopilot {
         this.dead = new DeadMemberCleanup(node.config().membership().autopilot(), node.self(), node::connected);
     }
 
-    /** Returns the changes that the leader should make now; none while another change is in progress. */
+    /**
+     * Returns the automatic membership changes that the leader should propose now, such as promoting a learner that has
+     * caught up. The list is empty while an earlier change is uncommitted.
+     */
     List<Membership.Change> due(Status seen, long now) {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.peerVersion() == peerVersion;
@@ -81,7 +84,10 @@ final class Autopilot {
         return all;
     }
 
-    /** Adds the promotions of learners that have caught up, and the updates of changed addresses. */
+    /**
+     * Adds to {@code due} a membership change for each learner that is ready to be promoted, and for each member whose
+     * address has changed.
+     */
     private void addPromotionsAndAddresses(Status seen, List<Membership.Change> due) {
         pending = false;
         for (Membership.Member member : seen.membership().members()) {
@@ -222,7 +228,7 @@ final class Autopilot {
         return all;
     }
 
-    /** Stops the admission of joining nodes and the removal of dead ones. */
+    /** Disables, for this group, the automatic admission of joining nodes and the automatic removal of dead members. */
     void keepMembers() {
         keepsMembers = true;
     }

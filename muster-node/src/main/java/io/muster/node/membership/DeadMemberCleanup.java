@@ -31,7 +31,10 @@ final class DeadMemberCleanup {
         this.connected = connected;
     }
 
-    /** Returns the removal of the member that has been disconnected longest, or nothing if none is due. */
+    /**
+     * Returns a change that removes the member which has been disconnected longest. The list is empty if no removable
+     * member has been disconnected for {@code muster.autopilot.dead-after}.
+     */
     List<Membership.Change> due(Status seen, long now) {
         if (rules.deadAfter().isZero()) {
             return List.of();

@@ -167,7 +167,10 @@ public final class IdentityFence {
         return found;
     }
 
-    /** Returns whether the recorded and the presented directory ids are both known and differ. */
+    /**
+     * Returns whether a member has replaced its data directory: {@code named}, the directory id in the configuration,
+     * differs from {@code shown}, the id in its handshake. Returns false if either id is 0, which means unknown.
+     */
     static boolean isOther(long named, long shown) {
         return named != 0 && shown != 0 && named != shown;
     }

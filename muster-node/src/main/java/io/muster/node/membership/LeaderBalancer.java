@@ -27,7 +27,9 @@ public final class LeaderBalancer {
 
     private static final int TOLERANCE = 4;
     private static final int TOLERANCE_PERCENT = 5;
-    /** The maximum number of transfers that one check starts. Each transfer causes an election. */
+    /**
+     * The maximum number of leadership transfers that one round of balancing starts. Each transfer causes an election.
+     */
     private static final int TRANSFERS_MAX = 256;
 
     /** A group whose leader may be moved. */

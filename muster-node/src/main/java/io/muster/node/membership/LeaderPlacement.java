@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderPlacement {
     private static final long HOLD_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
-    /** Submits a transfer to the replica. */
+    /** A callback that asks the local Raft replica to transfer leadership to a target node. */
     interface Transfers {
         void submit(long target, MembershipCoordinator.Answer answer);
     }
@@ -122,12 +122,18 @@ public final class LeaderPlacement {
         }
     }
 
-    /** Transfers leadership to a voter, and ignores a refusal. */
+    /**
+     * Starts a leadership transfer to the voter with the given key. Does nothing if the Raft replica refuses the
+     * transfer.
+     */
     public void yieldTo(long key) {
         transfer(key, refusal -> {});
     }
 
-    /** Begins a transfer to the given voter, or to the most suitable one if the key is 0. */
+    /**
+     * Starts a leadership transfer to the voter with the given key, or to the most suitable voter if the key is 0.
+     * {@code answer} learns whether the transfer has started.
+     */
     void transfer(long key, MembershipCoordinator.Answer answer) {
         long target = key == 0 ? bestTarget() : key;
         String why = whyNotLeader(target);
@@ -160,7 +166,10 @@ public final class LeaderPlacement {
         return peers().mayLead(key) ? null : "'" + name + "' never leads because of its muster.leadership.preference";
     }
 
-    /** Returns the connected voter that is best prepared to lead, 0 if there is none. */
+    /**
+     * Returns the key of the connected voter that is the best target for a leadership transfer, or 0 if there is none.
+     * Voters with an up-to-date log are preferred, and among them those that responded recently.
+     */
     private long bestTarget() {
         Status seen = status.get();
         VoterSet voters = seen.membership().electorate().voters();

@@ -44,7 +44,10 @@ final class LeaderPriority {
         this.pause = config.timing().electionTimeout().toNanos();
     }
 
-    /** Returns the key of the voter that should take over now, or 0 if there is none. */
+    /**
+     * Returns the key of a voter with a higher leadership priority to which this leader should now transfer leadership,
+     * or 0 if there is none.
+     */
     long due(Status seen, long now) {
         if (checked && checkAt - now > 0) {
             return 0;

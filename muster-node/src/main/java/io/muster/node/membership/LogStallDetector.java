@@ -9,7 +9,10 @@ final class LogStallDetector {
     private long durable = -1;
     private long since;
 
-    /** Returns for how many nanoseconds pending writes have made no progress. */
+    /**
+     * Returns the nanoseconds for which the log has had unsynced entries without its durable index advancing, or 0 if
+     * all entries are durable.
+     */
     long lasts(Status seen, long now) {
         if (seen.durable() != durable || seen.durable() >= seen.last()) {
             durable = seen.durable();

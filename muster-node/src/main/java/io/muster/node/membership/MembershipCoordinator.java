@@ -115,7 +115,10 @@ public final class MembershipCoordinator {
         placement.leads(self);
     }
 
-    /** Fails the forwarded requests if the disconnected peer is the leader. */
+    /**
+     * Handles a lost connection. If the peer is the leader, fails the membership and leadership requests that were
+     * forwarded to it and are still unanswered.
+     */
     public void disconnected(long peer) {
         if (peer == leader) {
             List<Answer> lost = new ArrayList<>(sent.values());
@@ -129,7 +132,10 @@ public final class MembershipCoordinator {
         return new NoQuorumException(why, election, null);
     }
 
-    /** Submits a request from a caller on this node. */
+    /**
+     * Starts a membership change or leadership transfer that a local caller has requested, or forwards the request if
+     * another node is the leader. {@code answer} receives the outcome.
+     */
     public void ask(AdminRequest adminRequest, Answer answer) {
         if (leads) {
             put(adminRequest, answer);
@@ -146,7 +152,10 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** Handles a request that another node has forwarded. */
+    /**
+     * Handles a membership change or leadership transfer that another node has forwarded. Replies with a refusal if
+     * this node is not the leader or cannot decode the request.
+     */
     public void received(RemoteCall call, Payload bytes) {
         AdminRequest adminRequest = AdminRequest.decode(bytes.toArray());
         Answer answer = refusal -> node.send(
@@ -220,7 +229,10 @@ public final class MembershipCoordinator {
         return new MembershipException(MembershipException.Reason.IMPOSSIBLE, why);
     }
 
-    /** Reports that the replica has accepted a request. */
+    /**
+     * Tells the requester that the local Raft replica has started the membership change or leadership transfer with the
+     * id {@code request}.
+     */
     public void began(long request) {
         Answer answer = asked.remove(request);
         if (answer != null) {
@@ -228,7 +240,10 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** Reports that the replica has refused a request. */
+    /**
+     * Fails the membership change or leadership transfer with the id {@code request}, which the local Raft replica has
+     * refused.
+     */
     public void refused(long request, Refusal refusal) {
         Answer answer = asked.remove(request);
         if (answer != null) {
@@ -242,7 +257,10 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** Submits the changes of the autopilot, and transfers leadership if another voter should lead. */
+    /**
+     * On the leader, proposes the automatic membership changes that are due, such as promoting a learner, and transfers
+     * leadership if another voter should lead.
+     */
     public void tick(Status seen, long now) {
         boolean unfit = placement.isUnfit(seen, now);
         if (seen.role() == Role.LEADER && unfit) {

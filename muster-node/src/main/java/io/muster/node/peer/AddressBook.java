@@ -89,7 +89,10 @@ public final class AddressBook {
         changed = true;
     }
 
-    /** Takes a discovery result, and stops probing addresses that are no longer listed. */
+    /**
+     * Replaces the list of peer addresses that discovery has found. An address that is no longer discovered, configured
+     * or reported by a peer is not contacted again.
+     */
     public void lookedUp(List<PeerAddress> addresses) {
         found = List.copyOf(addresses);
         changed |= asked.removeIf(
@@ -204,7 +207,10 @@ public final class AddressBook {
         }
     }
 
-    /** Reconnects to all peers, so that new handshakes announce this node's changed state. */
+    /**
+     * Reconnects to all peers. The new handshakes tell them of a change in this node, such as the loss or return of its
+     * right to vote.
+     */
     public void renewAll() {
         renew(served.keySet());
     }

@@ -5,7 +5,7 @@ import io.muster.wire.Hello;
 
 /** The outcome of a handshake, as a pure function of the handshake, this node's metadata and its logs. */
 enum AdmissionDecision {
-    /** The peer is the same process as at its last handshake. */
+    /** Accept the peer without storing anything, because it is the same process as at its last handshake. */
     KNOWN,
     /**
      * Accept the peer and store its identity in this node's metadata. Applies if the peer connects for the first time,
@@ -22,7 +22,7 @@ enum AdmissionDecision {
      * the same directory.
      */
     ROLLED_BACK,
-    /** The peer belongs to another cluster with the same name and node ids. */
+    /** Reject the peer, because it belongs to another cluster that uses the same cluster name and node ids. */
     OTHER_CLUSTER,
     /**
      * Reject the peer until the leader readmits it, because the peer no longer has the data directory that this node

@@ -199,7 +199,10 @@ public final class ClockGuard implements InstantSource {
                 + (skew > 0 ? "follows the median" : "stands still") + ". Synchronize the clocks of all nodes";
     }
 
-    /** Returns how far this node's clock is ahead of the reference time, in milliseconds. Thread-safe. */
+    /**
+     * Returns the milliseconds by which this node's wall clock is ahead of the median of the voters' clocks.
+     * Thread-safe.
+     */
     public long skewMillis() {
         return skew;
     }

@@ -63,7 +63,10 @@ public final class FailureDetector {
         this.responsiveNanos = 2 * config.timing().heartbeatInterval().toNanos();
     }
 
-    /** Returns whether a connection exists. A connection can outlast a machine that has crashed. */
+    /**
+     * Returns whether this node has an open connection to the peer. This does not prove that the peer is alive, because
+     * a connection can stay open after the peer's machine has crashed.
+     */
     @ConfinedTo("loop")
     boolean connected(long peer) {
         return transport.connected(peer);
@@ -93,7 +96,10 @@ public final class FailureDetector {
         peers = next;
     }
 
-    /** Updates the state of each peer from the transport. */
+    /**
+     * Decides for each peer whether it is reachable, from the time since its last message, and reports each change to
+     * {@code listener}.
+     */
     @ConfinedTo("loop")
     public void tick(long now, Listener listener) {
         peers.forEach((key, peer) -> {

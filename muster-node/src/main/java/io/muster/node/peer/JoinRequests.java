@@ -19,11 +19,11 @@ public final class JoinRequests {
     private static final int MAX = 64;
 
     /**
-     * One node's request to join or to be readmitted.
+     * A node's request to join the cluster, or to rejoin it after losing its data.
      *
-     * @param data its directory id
+     * @param data the id of the node's data directory
      * @param joins whether groups that lack the node should add it; false for a removed node that has kept its data
-     * @param lost whether it was a member with another directory
+     * @param lost whether the node was a member before, with a data directory that it has since lost
      * @param at when the request was last received
      */
     public record Claim(
@@ -38,7 +38,10 @@ public final class JoinRequests {
 
     private final Map<Long, Claim> claims = new LinkedHashMap<>();
 
-    /** Records the request in a peer's handshake. */
+    /**
+     * Stores the request to join the cluster that a peer's handshake contains, unless too many requests are pending.
+     * {@code lost} is true if the peer is a member that has lost its data.
+     */
     void put(Hello theirs, boolean lost, long now) {
         HandshakeInfo shown = theirs.info();
         if (claims.size() < MAX || claims.containsKey(theirs.key())) {
@@ -59,7 +62,10 @@ public final class JoinRequests {
         claims.remove(key);
     }
 
-    /** Drops the requests of removed members. A node that still wants to join asks again. */
+    /**
+     * Drops the join requests of nodes that are members in {@code before} but not in {@code now}. A removed node that
+     * still wants to join must ask again.
+     */
     public void left(Membership before, Membership now) {
         claims.keySet().removeIf(key -> before.member(key) != null && now.member(key) == null);
     }

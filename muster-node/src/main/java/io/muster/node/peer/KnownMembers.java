@@ -19,19 +19,19 @@ public final class KnownMembers {
     private volatile Map<Long, MemberInfo> members = Map.of();
     private boolean outdated = true;
 
-    /** Records that a group's configuration has changed. */
+    /** Marks the cached list of members as needing a rebuild, because a group's membership has changed. */
     @ConfinedTo("loop")
     void outdated() {
         outdated = true;
     }
 
-    /** Returns whether a configuration has changed since the list was last rebuilt. */
+    /** Returns whether any group's membership has changed since this cached list of members was last rebuilt. */
     @ConfinedTo("loop")
     public boolean isOutdated() {
         return outdated;
     }
 
-    /** Rebuilds the list from the newest configurations of all groups. */
+    /** Rebuilds the cached list of cluster members from the newest configurations of all groups. */
     @ConfinedTo("loop")
     public void follow(Collection<Membership> groups) {
         TreeMap<String, Long> order = new TreeMap<>();
@@ -53,7 +53,10 @@ public final class KnownMembers {
         outdated = false;
     }
 
-    /** Returns the members by key, ordered by id; empty until this node is admitted. */
+    /**
+     * Returns the members of all groups by node key, in the order of their node ids. The map is empty until this node
+     * has joined the cluster.
+     */
     public Map<Long, MemberInfo> members() {
         return members;
     }

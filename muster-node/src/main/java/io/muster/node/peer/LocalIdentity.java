@@ -30,7 +30,10 @@ public final class LocalIdentity {
     public enum State {
         /** No member has rejected this node's data directory. */
         TRUSTED,
-        /** The data directory is not the one that members recorded. */
+        /**
+         * This node has lost data: its data directory is new or an old copy, and so is not the one that its peers
+         * recorded. The node does not vote until a committed configuration lists the current directory.
+         */
         QUARANTINED,
         /**
          * A peer has reported that an operator replaced this node's cluster with a new cluster through a forced
@@ -60,7 +63,10 @@ public final class LocalIdentity {
         this.environment = environment;
     }
 
-    /** Returns the current state. Thread-safe. */
+    /**
+     * Returns whether peers currently trust this node's data directory, as one of the {@link State} values.
+     * Thread-safe.
+     */
     public State state() {
         if (metadata.now().quarantined()) {
             return State.QUARANTINED;
@@ -171,7 +177,10 @@ public final class LocalIdentity {
         return due;
     }
 
-    /** Returns why peers reject this node, starting with a code, or null if none does. Thread-safe. */
+    /**
+     * Returns an error code and a message that explain why peers reject this node, or null if no peer does.
+     * Thread-safe.
+     */
     public @Nullable String rejectionReason() {
         String last = rejection;
         return last != null || state() != State.QUARANTINED
@@ -180,7 +189,7 @@ public final class LocalIdentity {
                         + " leader readmits it";
     }
 
-    /** Returns a number that grows with every change of state. */
+    /** Returns a counter that increases whenever the result of {@link #state()} changes. */
     long version() {
         return version;
     }

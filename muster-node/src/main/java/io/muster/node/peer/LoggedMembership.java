@@ -32,7 +32,7 @@ record LoggedMembership(
         return null;
     }
 
-    /** Returns whether every static group has a nonempty configuration on this node. */
+    /** Returns whether this node knows the members of every group that was declared at startup. */
     boolean known() {
         List<Status> all = staticGroups.get();
         return !all.isEmpty()
@@ -78,7 +78,7 @@ record LoggedMembership(
         return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
 
-    /** Returns whether a node is the only voter in all static groups. */
+    /** Returns whether the node {@code self} is the only voter in every group that was declared at startup. */
     boolean isAlone(long self) {
         return staticGroups.get().stream()
                 .allMatch(each -> each.membership().electorate().isOnly(self));
@@ -88,7 +88,10 @@ record LoggedMembership(
         return groups.get().stream().allMatch(each -> each.leader() == 0);
     }
 
-    /** Returns the largest number of voters in any group, or 0 if the node is not a voter in all of them. */
+    /**
+     * Returns the highest voter count among the groups that are replicated on all nodes. Returns 0 if the node {@code
+     * self} is not a voter in one of these groups.
+     */
     int voters(long self) {
         int most = 0;
         for (Status each : unplaced.get()) {
@@ -160,14 +163,20 @@ record LoggedMembership(
                                         && MemberInfo.of(member).data() == data));
     }
 
-    /** Returns whether any group has committed this directory id for the node. */
+    /**
+     * Returns whether any group's committed configuration lists the node {@code key} with the data directory id {@code
+     * data}.
+     */
     boolean anyGroupRecords(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.committed().member(key))
                 .anyMatch(member -> member != null && MemberInfo.of(member).data() == data);
     }
 
-    /** Returns whether any group records a different directory id for the node. */
+    /**
+     * Returns whether any group's configuration lists the node {@code key} with a data directory id other than {@code
+     * data}.
+     */
     boolean recordsOtherDirectory(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.membership().member(key))

@@ -40,7 +40,10 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
         return new MemberInfo(id, "", 0, false);
     }
 
-    /** Decodes the details of a configuration's member. */
+    /**
+     * Decodes the node id, address and other details that a Raft configuration stores for a member. If none are stored,
+     * the id is the member's key in hexadecimal, prefixed with {@code #}.
+     */
     public static MemberInfo of(Membership.Member member) {
         return member.about().size() == 0 ? of("#" + Long.toHexString(member.key())) : decoded(member.about());
     }
@@ -57,7 +60,10 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
 
     private record Decoded(Payload about, MemberInfo info) {}
 
-    /** Returns the members' ids for messages, each with its role unless it is a plain voter. */
+    /**
+     * Returns the sorted node ids of a group's members, for display. A role other than voter is appended in
+     * parentheses.
+     */
     public static List<String> names(Membership group) {
         return group.members().stream()
                 .map(member -> {

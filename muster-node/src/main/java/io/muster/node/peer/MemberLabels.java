@@ -26,17 +26,20 @@ public final class MemberLabels {
         return Collections.unmodifiableSet(new LinkedHashSet<>(labels));
     }
 
-    /** Returns the labels of a node; none before its first handshake. */
+    /**
+     * Returns the labels that a node has announced about itself. The set is empty for a peer that has not connected
+     * yet.
+     */
     public Set<String> of(long key) {
         return labels.getOrDefault(key, Set.of());
     }
 
-    /** Returns the labels of this node. */
+    /** Returns the labels that this node announces to its peers. */
     public Set<String> own() {
         return of(self);
     }
 
-    /** Replaces the labels of this node. */
+    /** Replaces the labels that this node announces to its peers. */
     public void setOwn(List<String> next) {
         put(self, next);
     }

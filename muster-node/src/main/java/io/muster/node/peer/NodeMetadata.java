@@ -37,7 +37,9 @@ public record NodeMetadata(
         boolean resident,
         long namedAt,
         List<Long> incarnations) {
-    /** The maximum number of recorded peers. It exceeds the maximum cluster size. */
+    /**
+     * The maximum number of peers whose data directory ids the metadata stores. It exceeds the maximum cluster size.
+     */
     static final int MET_MAX = 240;
 
     /**
@@ -89,7 +91,7 @@ public record NodeMetadata(
         incarnations = List.copyOf(incarnations);
     }
 
-    /** Creates the metadata of a node that is not a witness and has no history. */
+    /** Creates the metadata of a node that is not a witness. The remaining components are false, zero or empty. */
     public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
         this(data, starts, quarantined, joins, met, false, false, 0, List.of());
     }
@@ -98,7 +100,10 @@ public record NodeMetadata(
         return new NodeMetadata(data, 0, false, joins, Map.of());
     }
 
-    /** Returns a copy that records another start. */
+    /**
+     * Returns a copy with the node's start count incremented. {@code incarnation}, the random id of this run of the
+     * process, is added to the list of recent runs.
+     */
     public NodeMetadata started(long incarnation) {
         List<Long> next = Stream.concat(Stream.of(incarnation), incarnations.stream())
                 .limit(INCARNATIONS_MAX)
@@ -155,7 +160,10 @@ public record NodeMetadata(
         return joins && !resident;
     }
 
-    /** Returns a copy which records that all static groups list this data directory. */
+    /**
+     * Returns a copy which records that the configuration of every group declared at startup lists this node with its
+     * current data directory id.
+     */
     public NodeMetadata settled() {
         return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, incarnations);
     }
@@ -171,7 +179,10 @@ public record NodeMetadata(
         return quarantined || shown.yourData() == data || (young && starts == 1);
     }
 
-    /** Returns a copy for a node that has lost its log. It neither votes nor bootstraps until it is readmitted. */
+    /**
+     * Returns a copy for a node that has lost its log. Such a node must not vote or form a new cluster until the leader
+     * has readmitted it.
+     */
     public NodeMetadata afterDataLoss() {
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
     }
@@ -185,8 +196,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns a copy for a node that the cluster has readmitted, so that it may vote again. {@code configured} becomes
-     * {@link #namedAt}.
+     * Returns a copy for a node that the cluster has readmitted after a data loss, so that it may vote again. {@code
+     * configured} tells how recent the readmitting configurations are, and is stored as {@link #namedAt}.
      */
     NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);

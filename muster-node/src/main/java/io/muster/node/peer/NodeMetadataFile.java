@@ -58,7 +58,8 @@ public final class NodeMetadataFile {
     }
 
     /**
-     * Opens the file, or creates it from {@code fresh} if it is missing or unreadable.
+     * Opens the metadata file in the node's data directory. If the file is missing or unreadable, creates it with
+     * {@code fresh} as its content.
      *
      * @throws LogFailedException if an I/O operation fails
      */

@@ -50,7 +50,10 @@ public final class NodeMetadataWriter {
         return file.keeps();
     }
 
-    /** Changes the metadata and returns its new version. Only the event loop calls this. */
+    /**
+     * Replaces the node metadata in memory and starts writing it to disk. Returns a version number that {@link
+     * #durable()} reaches once the write is complete. Only the event loop calls this.
+     */
     long change(NodeMetadata next) {
         Version version = new Version(newest.number + 1, next);
         newest = version;
@@ -67,7 +70,7 @@ public final class NodeMetadataWriter {
         return durable;
     }
 
-    /** Returns whether the newest version is durable. */
+    /** Returns whether the latest change to the node metadata has been written to disk. */
     public boolean isDurable() {
         return durable == newest.number;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The services of the node that the components of a group may use, on the event loop only. */
 public interface NodePorts {
-    /** Returns the key of this node. */
+    /** Returns this node's key, the number that identifies it in Raft messages and configurations. */
     long self();
 
     /** Returns the id of the cluster. */
@@ -19,7 +19,10 @@ public interface NodePorts {
 
     MusterConfig config();
 
-    /** Sends a call to a peer. Returns false if there is no connection or its send queue is full. */
+    /**
+     * Sends a message, such as a forwarded write or a reply, to a peer. Returns false if there is no connection or its
+     * send queue is full.
+     */
     boolean send(long peer, Call call);
 
     /** Returns whether there is a connection to a node. */

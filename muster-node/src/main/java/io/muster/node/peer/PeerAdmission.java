@@ -196,7 +196,10 @@ public final class PeerAdmission implements HandshakePolicy {
         };
     }
 
-    /** Returns whether a configuration's entry for this node refers to its current data directory. */
+    /**
+     * Returns whether {@code named}, the data directory id that a group's configuration lists for this node, refers to
+     * this node's current directory. Always true on a node without storage.
+     */
     public boolean refersToThisDirectory(int group, long named) {
         return !metadata.keeps() || metadata.now().refersToThisDirectory(group, named);
     }
@@ -305,7 +308,10 @@ public final class PeerAdmission implements HandshakePolicy {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 
-    /** Returns the recent handshake rejections as a suffix for a message, or an empty text. Thread-safe. */
+    /**
+     * Describes why peers have recently rejected this node's handshakes, as text to append to a status message. Returns
+     * an empty string if none has. Thread-safe.
+     */
     public String rejections() {
         return rejections.text(environment.nanoTime());
     }
@@ -328,7 +334,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return identity;
     }
 
-    /** Returns the pending requests for admission and readmission. */
+    /** Returns the pending requests of nodes that want to join the cluster, or to rejoin it after losing their data. */
     public JoinRequests claims() {
         return claims;
     }
@@ -338,8 +344,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns a member's configuration data, completed with the address, directory id and witness flag from its
-     * handshakes.
+     * Returns a copy of {@code logged}, a member's details from the Raft configuration, with the address, data
+     * directory id and witness flag filled in from the member's handshakes.
      */
     public MemberInfo completed(long key, MemberInfo logged) {
         return peerRegistry.completed(key, logged);

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerRegistry {
     /**
-     * The recorded facts about one peer.
+     * What this node has learned about one peer from handshakes.
      *
      * @param handshake its latest handshake, null if there was none
-     * @param lacking the commands of this release that it cannot apply, null if it runs the same release
-     * @param metadataVersion the version of the node metadata that recorded it last
-     * @param readmitted the directory under which other members readmitted it, while this node's log is behind
+     * @param lacking the ids of the commands that this node knows and the peer cannot apply; null if both run the same
+     *     release
+     * @param metadataVersion the version of this node's metadata in which the peer's data directory was last stored
+     * @param readmitted the peer's new data directory, if other members have accepted it but the local log does not
+     *     show that yet; otherwise null
      */
     private record Peer(
             @Nullable HandshakeInfo handshake,
@@ -46,9 +48,9 @@ public final class PeerRegistry {
     private long version;
 
     /**
-     * Creates a registry that has seen no handshake.
+     * Creates an empty registry of what peers report in their handshakes.
      *
-     * @param commands the commands that this release can apply
+     * @param commands the ids of the command types that this node can apply
      */
     PeerRegistry(MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata) {
         this.config = config;
@@ -83,7 +85,10 @@ public final class PeerRegistry {
         labels.reported(key, shown.labels());
     }
 
-    /** Records durably the data directory that a peer has now. */
+    /**
+     * Stores the identity of a peer's current data directory in this node's durable metadata. If the metadata is full,
+     * first drops the peers that are no longer members.
+     */
     void record(long key, NodeMetadata.Met directory, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
         if (own.met().size() >= NodeMetadata.MET_MAX) {
@@ -131,7 +136,9 @@ public final class PeerRegistry {
         joinRequests.tick(now, logs);
     }
 
-    /** Returns the directory id of a node; 0 if it is unknown or this node stores nothing. */
+    /**
+     * Returns the id of a node's data directory. Returns 0 if the id is unknown or the local node runs without storage.
+     */
     public long data(long key) {
         if (!metadata.keeps()) {
             return 0;
@@ -187,7 +194,7 @@ public final class PeerRegistry {
                 witness(key, logged));
     }
 
-    /** Returns the commands that this release can apply. */
+    /** Returns the ids of the command types that this node can apply. */
     Set<Integer> commands() {
         return commands;
     }
@@ -214,12 +221,17 @@ public final class PeerRegistry {
         return null;
     }
 
-    /** Returns whether any peer runs a release with other commands. */
+    /**
+     * Returns whether any peer supports a different set of command types than this node, as during a rolling upgrade.
+     */
     public boolean isMixed() {
         return mixed;
     }
 
-    /** Returns whether a peer runs a release with other commands. */
+    /**
+     * Returns whether the set of command types that a peer can apply differs from this node's, as during a rolling
+     * upgrade.
+     */
     public boolean differs(long key) {
         return peer(key).lacking != null;
     }
@@ -229,13 +241,13 @@ public final class PeerRegistry {
         return peer(key).handshake;
     }
 
-    /** Returns the advertised address of a node; empty without a handshake. */
+    /** Returns the advertised address of a node, or an empty string for a peer that has not connected yet. */
     public String address(long key) {
         HandshakeInfo last = of(key);
         return key == self ? config.node().advertise() : last == null ? "" : last.address();
     }
 
-    /** Returns the labels of all nodes. */
+    /** Returns the labels of all nodes. Labels are strings that each node announces about itself to its peers. */
     public MemberLabels labels() {
         return labels;
     }
@@ -255,7 +267,10 @@ public final class PeerRegistry {
         return key == self ? config.leadership().patience() > 0 : last == null || last.leads() > 0;
     }
 
-    /** Returns whether a node is a witness, according to its last handshake, or to the log if there was none. */
+    /**
+     * Returns whether a node is a witness, which votes but keeps no application state. Uses the node's last handshake,
+     * or {@code logged} if the node has not connected yet.
+     */
     public boolean witness(long key, MemberInfo logged) {
         HandshakeInfo last = of(key);
         return key == self ? config.membership().witness() : last == null ? logged.witness() : last.witness();

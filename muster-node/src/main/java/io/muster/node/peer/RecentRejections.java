@@ -30,7 +30,10 @@ public final class RecentRejections {
         last.put(address.endpoint(), new Rejection(reason.label() + " " + text, now));
     }
 
-    /** Returns the rejections as a suffix for a message; empty if there are none. */
+    /**
+     * Describes why peers have recently rejected this node's handshakes, as text to append to a status message. Returns
+     * an empty string if none has.
+     */
     public String text(long now) {
         return last.entrySet().stream()
                 .filter(each -> now - each.getValue().at() <= TTL_NANOS)

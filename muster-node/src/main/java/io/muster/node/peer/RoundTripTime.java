@@ -11,7 +11,7 @@ public final class RoundTripTime {
     private int samples;
     private volatile long nanos = -1;
 
-    /** Adds a measurement. */
+    /** Updates the smoothed round-trip time with one measured round trip. */
     public void add(long sampleNanos) {
         long before = nanos;
         if (isSettled()) {
@@ -21,12 +21,18 @@ public final class RoundTripTime {
         }
     }
 
-    /** Returns whether the initial samples have been taken. */
+    /**
+     * Returns whether at least {@link #INITIAL_SAMPLES} round trips have been measured, so that further measurements
+     * only adjust the estimate gradually.
+     */
     public boolean isSettled() {
         return samples == INITIAL_SAMPLES;
     }
 
-    /** Restarts the estimate with the next sample, because a reconnected peer may have moved. */
+    /**
+     * Makes the next measurement replace the current estimate. A peer that has reconnected may run on another host, so
+     * earlier measurements no longer apply.
+     */
     void restart() {
         samples = 0;
     }

@@ -58,7 +58,10 @@ public final class NodeRequests implements Requests {
         };
     }
 
-    /** Sends all further requests through the router of the running node. */
+    /**
+     * Sets the router that sends requests to other nodes. This object exists before the event loop does, so the router
+     * cannot be passed to the constructor.
+     */
     public void connect(RequestRouter running) {
         router = running;
     }

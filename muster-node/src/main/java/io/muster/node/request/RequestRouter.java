@@ -281,7 +281,7 @@ public final class RequestRouter {
         }
     }
 
-    /** Returns whether no other thread has left work for {@link #poll}. */
+    /** Returns true if the queue of tasks that other threads submit for {@link #poll} is empty. */
     public boolean isIdle() {
         return tasks.isEmpty();
     }

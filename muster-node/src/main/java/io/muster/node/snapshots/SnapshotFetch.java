@@ -70,7 +70,9 @@ final class SnapshotFetch {
         return gone;
     }
 
-    /** Returns the nanoseconds since the sender last answered. */
+    /**
+     * Returns the nanoseconds since the peer that sends the snapshot last answered, or 0 if the download has not begun.
+     */
     long silence(long nowNanos) {
         return download == null ? 0 : download.silence(nowNanos);
     }
@@ -92,7 +94,9 @@ final class SnapshotFetch {
         return little;
     }
 
-    /** Returns when the next step is due if no chunk arrives. */
+    /**
+     * Returns the monotonic time at which {@link #step} must be called again if no snapshot chunk arrives before then.
+     */
     long wakeAt(long nowNanos) {
         return download == null ? nowNanos : download.askAt();
     }
@@ -106,7 +110,9 @@ final class SnapshotFetch {
         }
     }
 
-    /** Handles a chunk, and ignores it if it belongs to another download. */
+    /**
+     * Adds a snapshot chunk received from a peer to this download. A chunk that belongs to another download is ignored.
+     */
     void received(long from, Call.SnapshotPiece chunk, long nowNanos) {
         if (download == null || from != peer || chunk.token() != token) {
             return;
@@ -125,7 +131,8 @@ final class SnapshotFetch {
     }
 
     /**
-     * Performs one step of the download. Returns false if it must wait.
+     * Advances the snapshot download by one step, such as writing a received chunk or requesting the next one. Returns
+     * false if there is nothing to do at the moment.
      *
      * @throws java.io.UncheckedIOException if a local I/O operation fails
      */
@@ -168,9 +175,11 @@ final class SnapshotFetch {
     }
 
     /**
-     * Commits the snapshot if it is complete, and returns whether it was.
+     * Commits the snapshot to the local snapshot store if all its bytes have arrived. Returns false if bytes are still
+     * missing.
      *
-     * @throws io.muster.snapshot.SnapshotDamagedException if it is not what was announced
+     * @throws io.muster.snapshot.SnapshotDamagedException if the received bytes do not match the size and checksum that
+     *     the sender announced
      */
     boolean commit() {
         if (download == null || !download.whole()) {

@@ -20,7 +20,7 @@ public final class SnapshotProgress {
     public volatile long retain;
     /** Size of the latest snapshot in bytes. */
     public volatile long size;
-    /** Whether the snapshot thread still works on the snapshot. */
+    /** Whether the group's latest snapshot is still being written or synced by the snapshot thread. */
     public volatile boolean underway;
     /** The cause of the last failed snapshot, kept for the caller that requested it; null if there is none. */
     public volatile @Nullable Exception failure;

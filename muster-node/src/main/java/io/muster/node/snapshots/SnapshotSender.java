@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("snapshot")
 final class SnapshotSender {
-    /** The maximum number of open snapshots. Each holds a chunk in memory. */
+    /**
+     * The maximum number of snapshots that are kept open for peers to download. Each open snapshot holds one chunk in
+     * memory.
+     */
     private static final int OPEN_MAX = 8;
-    /** A snapshot is closed after this time without a request. */
+    /** How long a snapshot stays open after a peer last requested a chunk of it. */
     private static final long KEEP_NANOS = 60_000_000_000L;
 
     private record Key(int group, EntryId last) {}
@@ -39,7 +42,7 @@ final class SnapshotSender {
     /** The open snapshots, least recently used first. */
     private final LinkedHashMap<Key, OpenSnapshot> openSnapshots = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The key of the peer that was served last, or 0. */
+    /** The key of the peer that most recently downloaded from this node, or 0 if there is none. */
     private long servedPeer;
 
     private long servedAt;
@@ -71,7 +74,8 @@ final class SnapshotSender {
     }
 
     /**
-     * Reads the requested chunk.
+     * Reads the snapshot chunk that a peer has requested, and returns the reply. If this node does not have the
+     * snapshot, the reply says so.
      *
      * @throws io.muster.snapshot.SnapshotDamagedException if the snapshot is damaged
      * @throws java.io.UncheckedIOException if an I/O operation fails
@@ -126,7 +130,7 @@ final class SnapshotSender {
         }
     }
 
-    /** Releases the snapshots of a group, so that they can be deleted. */
+    /** Closes the group's snapshots that are open for peers to download, so that their files can be deleted. */
     void forget(int group) {
         for (Key key : List.copyOf(openSnapshots.keySet())) {
             if (key.group == group) {

@@ -24,14 +24,17 @@ final class SnapshotSourceSelector {
 
     private final long timeout;
     private final ArrayDeque<Long> left = new ArrayDeque<>();
-    /** The followers that are skipped for being slow, and since when. */
+    /** Maps the key of each follower that was too slow as a snapshot source to the time at which it was excluded. */
     private final Map<Long, Long> skipped = new HashMap<>();
 
     private boolean underway;
     private int group;
     private long least;
     private long token;
-    /** The follower that was asked or selected; 0 if there is none. */
+    /**
+     * The key of the follower that is being asked for a snapshot or has been chosen as the download source; 0 if there
+     * is none.
+     */
     private long asked;
 
     private long askedAt;
@@ -86,12 +89,15 @@ final class SnapshotSourceSelector {
         return found;
     }
 
-    /** Returns the key of the selected follower. */
+    /** Returns the key of the follower that was chosen as the source of the snapshot download. */
     long source() {
         return asked;
     }
 
-    /** Returns the deadline of the pending answer, or {@code now} if none is pending. */
+    /**
+     * Returns the time by which the follower that was last asked for a snapshot must reply, or {@code now} if no
+     * follower is being asked.
+     */
     long answerBy(long now) {
         return asked == 0 ? now : askedAt + timeout;
     }
@@ -114,18 +120,24 @@ final class SnapshotSourceSelector {
         return asked != 0;
     }
 
-    /** Skips a peer for the next minute. */
+    /** Excludes a peer as a source of snapshot downloads for the next minute. */
     void avoid(long peer, long now) {
         skipped.put(peer, now);
     }
 
-    /** Drops the current follower as a source. */
+    /**
+     * Gives up on the follower that was last asked or chosen for the snapshot download, so that the next follower can
+     * be asked.
+     */
     void dismiss() {
         asked = 0;
         found = null;
     }
 
-    /** Handles a follower's offer of a snapshot. */
+    /**
+     * Handles a follower's reply that names the snapshot it holds. The follower becomes the download source if that
+     * snapshot is at least as new as the one that the leader offered.
+     */
     void received(long peer, Call.SnapshotHeld held) {
         if (isAnswer(peer, held.token())) {
             if (held.mark().last().index() >= least) {

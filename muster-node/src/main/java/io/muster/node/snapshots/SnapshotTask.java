@@ -19,7 +19,7 @@ import java.util.List;
 public abstract sealed class SnapshotTask extends Mailbox.Item {
     private SnapshotTask() {}
 
-    /** A peer's request for a chunk, or for the identity of the newest snapshot. */
+    /** A peer's request for a chunk of a snapshot, or its question about which snapshot is this node's newest. */
     public static final class Asked extends SnapshotTask {
         final long peer;
         final Call.SnapshotAsk ask;
@@ -35,7 +35,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         final long peer;
         final int group;
         final SnapshotMark mark;
-        /** The followers that may also have a snapshot. */
+        /** The keys of the followers to ask for a snapshot before downloading it from the leader. */
         final List<Long> followers;
 
         Offered(long peer, int group, SnapshotMark mark, List<Long> followers) {
@@ -144,7 +144,10 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A received chunk, which may belong to an earlier download. */
+    /**
+     * A snapshot chunk received from a peer and queued for the snapshot thread. It may belong to a download that has
+     * already ended.
+     */
     public static final class Arrived extends Mailbox.Item {
         final long peer;
         final Call.SnapshotPiece chunk;

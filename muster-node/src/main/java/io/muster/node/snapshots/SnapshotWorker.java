@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("snapshot")
 public final class SnapshotWorker implements Duty {
-    /** Receives the worker's output, on the snapshot thread. */
+    /**
+     * The callbacks through which the snapshot thread sends messages to peers and reports completed or failed
+     * snapshots. They run on that thread.
+     */
     interface Outlets {
         /** Sends a message to a peer. The message may be lost. */
         void send(long peer, Call call);
@@ -50,7 +53,10 @@ public final class SnapshotWorker implements Duty {
         /** Reports that a snapshot downloaded from another node is durable. */
         void fetched(int group, SnapshotMark mark);
 
-        /** Reports that the snapshot which the replica requests is already stored. */
+        /**
+         * Reports that no download is needed, because this node already stores a snapshot that is recent enough for the
+         * group's replica.
+         */
         void present(int group, SnapshotMark mark);
 
         /**
@@ -111,7 +117,9 @@ public final class SnapshotWorker implements Duty {
         this.out = out;
     }
 
-    /** Returns the default transfer settings with the given rate limit. */
+    /**
+     * Returns the default chunk size, window and timeout for snapshot downloads, combined with the given rate limit.
+     */
     public static Pace pace(long bytesPerSecond) {
         Pace usual = Pace.DEFAULT;
         return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
@@ -134,7 +142,7 @@ public final class SnapshotWorker implements Duty {
         return "muster-snapshot";
     }
 
-    /** Runs one task and one step of the fetch, so that neither starves the other. */
+    /** Runs one queued task and one step of the current snapshot download, so that neither starves the other. */
     @Override
     public int doWork(long nowNanos) {
         if (open.isEmpty()) {
@@ -300,7 +308,10 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Advances the fetch by one step. Returns false if it must wait. */
+    /**
+     * Advances the current snapshot download by one step, or starts the next queued download. Returns false if there is
+     * nothing to do at the moment.
+     */
     private boolean fetch(long now) {
         SnapshotFetch active = fetch;
         if (active == null) {
@@ -388,7 +399,11 @@ public final class SnapshotWorker implements Duty {
         fetch = null;
     }
 
-    /** Handles a source that lacks the snapshot or does not answer. */
+    /**
+     * Handles a download whose sender no longer has the snapshot or does not answer. If the latest offer of a snapshot
+     * names another node or snapshot, switches to that. Otherwise fails the download, immediately if the snapshot is
+     * gone, or else after {@link #TRIES} timeouts.
+     */
     private void switchSource(SnapshotFetch active, long now) {
         Offer offer = Objects.requireNonNull(offers.get(active.group()));
         if (offer.peer != active.peer()) {

@@ -162,7 +162,10 @@ public final class Applier implements Duty {
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
     }
 
-    /** Restores a snapshot, or a newer one that has replaced it while the task was queued. */
+    /**
+     * Loads the snapshot {@code wanted} into the group's state machine. If that snapshot has been deleted since the
+     * restore was requested, loads a newer one instead.
+     */
     private void restore(int group, GroupStateMachine state, SnapshotMark wanted) {
         SnapshotMark mark = wanted;
         Optional<SnapshotReader> found = store.read(group, mark.last());

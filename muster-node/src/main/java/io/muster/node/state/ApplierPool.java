@@ -47,7 +47,8 @@ public final class ApplierPool {
     private ApplierPool() {}
 
     /**
-     * Creates the appliers of a node.
+     * Creates the appliers, which run committed commands on their own threads, and assigns each group declared at
+     * startup to one of them.
      *
      * @param createsGroups whether further groups can be created at run time
      */
@@ -81,7 +82,10 @@ public final class ApplierPool {
         }
     }
 
-    /** Returns all appliers, those of the application first. */
+    /**
+     * Returns all appliers. Those that serve the application's groups come before those of built-in services and
+     * shards.
+     */
     public List<Applier> all() {
         return List.copyOf(all);
     }

@@ -26,7 +26,9 @@ public final class ApplyProgress {
         return nanoTime.getAsLong();
     }
 
-    /** Records progress and returns the current time. */
+    /**
+     * Records that the applier thread has just made progress and so does not hang. Returns the current monotonic time.
+     */
     long recordProgress() {
         long now = nanoTime.getAsLong();
         last = now;
@@ -37,7 +39,10 @@ public final class ApplyProgress {
         return Math.max(0, nowNanos - last);
     }
 
-    /** Wraps a stream so that each read counts as progress. */
+    /**
+     * Wraps a stream so that each read updates the time of the applier thread's last progress. This keeps the loading
+     * of a large snapshot from being mistaken for a hang.
+     */
     InputStream with(InputStream in) {
         return new FilterInputStream(in) {
             @Override
@@ -57,7 +62,10 @@ public final class ApplyProgress {
         };
     }
 
-    /** Wraps a stream so that each write counts as progress. */
+    /**
+     * Wraps a stream so that each write updates the time of the applier thread's last progress. This keeps the writing
+     * of a large snapshot from being mistaken for a hang.
+     */
     OutputStream with(OutputStream out) {
         return new FilterOutputStream(out) {
             @Override

@@ -19,7 +19,9 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         this.state = state;
     }
 
-    /** Committed entries, with the call that waits for each. */
+    /**
+     * A task that applies committed entries to the state machine. It also holds the calls that wait for their results.
+     */
     public static final class Entries extends ApplyTask {
         final List<Entry> entries;
         /** The waiting call of each entry, or null where there is none. */
@@ -36,7 +38,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A request for a durable snapshot. */
+    /** A task that hands the applier thread a caller's request to take and store a snapshot of a group. */
     public static final class Snapshot extends ApplyTask {
         final Capture capture;
 
@@ -64,7 +66,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** Replaces the state with a stored snapshot. */
+    /** A task that replaces a group's state with the content of a stored snapshot. */
     public static final class Restore extends ApplyTask {
         final SnapshotMark mark;
 

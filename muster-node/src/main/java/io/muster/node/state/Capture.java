@@ -51,7 +51,10 @@ public final class Capture {
         stored.complete(false);
     }
 
-    /** Lets the group take other snapshots again. */
+    /**
+     * Ends this snapshot request. The group's automatic snapshots, which are suspended while a request is open, can
+     * then resume.
+     */
     public void release() {
         released = true;
     }

@@ -85,9 +85,11 @@ final class Captures {
     }
 
     /**
-     * Advances the snapshot requests of a group before more entries are applied.
+     * Starts or completes the snapshots that callers have requested of a group. Called before entries are applied from
+     * log index {@code next} on.
      *
-     * @return the lowest index to capture that is at least {@code next}, or {@link Long#MAX_VALUE}
+     * @return the lowest index from {@code next} on at which a snapshot is requested, or {@link Long#MAX_VALUE} if
+     *     there is none
      */
     long advance(int group, long next, long now) {
         List<Open> all = groups.isEmpty() ? null : groups.get(group);
@@ -104,7 +106,10 @@ final class Captures {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Starts or completes the snapshot requests of one group, and returns whether none is left. */
+    /**
+     * Starts each requested snapshot of one group that can now be taken, and reports those that have finished. Removes
+     * released and failed requests from {@code all}, and returns true if the list is then empty.
+     */
     private boolean advance(List<Open> all, long now) {
         ApplyTask.Snapshot any = all.getFirst().task;
         all.removeIf(open -> open.capture.isReleased());
@@ -136,8 +141,8 @@ final class Captures {
     }
 
     /**
-     * Starts the requested snapshot if the state has reached its index. Returns false if the index has been passed or
-     * the request has expired.
+     * Starts a requested snapshot once the group has applied exactly the requested log index. Returns false if the
+     * request must fail, because later entries are already applied or the caller chose no index in time.
      */
     private boolean await(Open open, boolean otherStarted, long now) {
         int group = open.task.group;

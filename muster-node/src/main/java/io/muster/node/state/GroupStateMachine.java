@@ -88,22 +88,22 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** Makes queued tasks skip the entries up to snapshot {@code to}, which was restored instead of an older one. */
+    /** Records that the restored snapshot {@code to} is newer than requested, so entries up to it are skipped. */
     void skipTo(SnapshotMark to) {
         skippedTo = to.last().index();
     }
 
     /**
-     * Returns whether an index is already applied because a newer snapshot than requested was restored. Only the
-     * applier thread calls this.
+     * Returns whether the entry at {@code index} must be skipped because a restored snapshot already includes it. This
+     * happens if the snapshot was newer than the one requested. Only the applier thread calls this.
      */
     boolean covers(long index) {
         return index <= skippedTo;
     }
 
     /**
-     * Returns how many of the entries are already applied because a newer snapshot than requested was restored. Only
-     * the applier thread calls this.
+     * Returns how many leading entries must be skipped because a restored snapshot already includes them. This happens
+     * if the snapshot was newer than the one requested. Only the applier thread calls this.
      */
     int covered(List<Entry> entries) {
         long first = entries.getFirst().index();
@@ -124,8 +124,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Applies committed entries and returns their results in order. Releases the lock between batches, so that a long
-     * replay does not block readers. Applier only.
+     * Applies committed entries and returns their results in order. Releases the state's write lock between batches, so
+     * that a long replay does not block readers. Only the applier thread calls this.
      *
      * @param onProgress called for each entry, to record progress
      */
@@ -210,7 +210,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         Thread.interrupted();
     }
 
-    /** Returns whether this state has ever applied a bulk write. */
+    /** Returns whether the group has ever applied a bulk write, which is a log entry with several commands. */
     public boolean hasAppliedBulk() {
         return appliedBulk;
     }
@@ -277,11 +277,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Replaces the state by a snapshot. Applier only.
+     * Replaces the group's state with the content of a snapshot. Only the applier thread calls this.
      *
-     * @throws ApplyHaltedException if this build cannot read it
+     * @throws ApplyHaltedException if this release cannot read the snapshot
      * @throws SnapshotDamagedException if the snapshot is corrupt
-     * @throws IllegalStateException if the snapshot holds the state after another entry
+     * @throws IllegalStateException if the snapshot's applied index differs from the index in {@code mark}
      */
     void restore(SnapshotMark mark, InputStream in) throws IOException {
         LockedSection section = LockedSection.enter();
@@ -346,7 +346,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Runs a query while nothing is applied, on the caller's thread.
+     * Runs a query on the caller's thread under the read lock, so that no entry is applied meanwhile.
      *
      * @param nanos the maximum time to wait for the read lock
      * @throws ReadTimeoutException if the applier held the lock for the whole time
@@ -417,8 +417,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Returns the hash of the state with its index. While a batch is being applied, returns an earlier hash instead of
-     * waiting.
+     * Returns a hash of the state and the applied log index at which it was computed. While entries are being applied,
+     * returns the previously computed hash instead of waiting.
      */
     public Digest digest() {
         Digest known = digest;
@@ -443,12 +443,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return detector;
     }
 
-    /** Returns whether this replica is compared with its peers. */
+    /** Returns whether this replica compares state hashes with its peers to detect divergence. */
     public boolean isCompared() {
         return detector != null;
     }
 
-    /** Returns whether this state differs from the majority's and awaits its repair. */
+    /** Returns whether this replica's state differs from that of most replicas and has not been repaired yet. */
     public boolean isDiverged() {
         return detector != null && detector.isQuarantined();
     }
@@ -492,7 +492,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         notices.reset(applied);
     }
 
-    /** Returns whether the group is a shard of entities and workflows. */
+    /** Returns whether this group is a shard, one of the built-in groups that store entities and workflows. */
     boolean isShard() {
         return group.startsWith("muster-shard-");
     }

@@ -42,7 +42,10 @@ public final class SnapshotScheduler {
      * has grown large relative to its last snapshot.
      */
     private static final long RATIO_BYTES_MIN = 16L << 20;
-    /** The maximum number of captured states that wait for the snapshot thread. Each may take megabytes. */
+    /**
+     * The maximum number of automatic snapshots that may be in progress at once. Each holds a copy of a group's state,
+     * which may take megabytes of memory.
+     */
     private static final int UNDERWAY_MAX = 2;
     /**
      * The factor that decides when a rarely written group takes a snapshot. The snapshot becomes due once the node's
@@ -53,7 +56,10 @@ public final class SnapshotScheduler {
      */
     private static final int OTHERS = 4;
 
-    /** A group's activity since its last snapshot. */
+    /**
+     * The entries, bytes and time that have accumulated since a group's last snapshot. They determine when its next
+     * snapshot is due.
+     */
     private static final class Due {
         private final GroupStateMachine state;
         private final SnapshotProgress progress;
@@ -63,7 +69,9 @@ public final class SnapshotScheduler {
         private long since;
         private boolean forced;
         private boolean reserved;
-        /** The bytes that the shared log had written at the last snapshot. */
+        /**
+         * The number of bytes that all groups together had written to the log when this group took its last snapshot.
+         */
         private long logged;
 
         Due(GroupStateMachine state, SnapshotProgress progress) {
@@ -100,7 +108,10 @@ public final class SnapshotScheduler {
     private final NodeMetrics metrics;
     private final LongSupplier logged;
     private final ApplyProgress applyProgress;
-    /** The total size of the latest snapshots of this applier's groups, at the last check. */
+    /**
+     * The size in bytes of each group's latest snapshot, summed over the groups of this scheduler. Updated by each
+     * check for due snapshots.
+     */
     private long sizes;
 
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
@@ -113,7 +124,10 @@ public final class SnapshotScheduler {
      */
     private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
-    /** Creates the scheduler of one applier. {@code logged} supplies the bytes that the shared log has written. */
+    /**
+     * Creates the snapshot scheduler for the groups of one applier thread. {@code logged} returns the number of bytes
+     * written to the log, which all groups share.
+     */
     public SnapshotScheduler(
             SnapshotStore store,
             MusterConfig.Snapshots config,
@@ -131,7 +145,7 @@ public final class SnapshotScheduler {
         this.applyProgress = applyProgress;
     }
 
-    /** Returns the interval after which an idle group may need a snapshot. */
+    /** Returns the configured time between periodic snapshots of a group, in nanoseconds. */
     long intervalNanos() {
         return config.interval().toNanos();
     }
@@ -179,7 +193,10 @@ public final class SnapshotScheduler {
         return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
     }
 
-    /** Resets a group's counters after its state was restored from a snapshot. */
+    /**
+     * Restarts the counts of entries, bytes and time that trigger a group's next snapshot. Called after the group's
+     * state was restored from a snapshot.
+     */
     void restored(int group, GroupStateMachine state, SnapshotMark mark, long now) {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
@@ -243,7 +260,7 @@ public final class SnapshotScheduler {
         return !unsent.isEmpty();
     }
 
-    /** Suspends or resumes the automatic snapshots of a group. */
+    /** Suspends a group's automatic snapshots if {@code reserved} is true, and resumes them otherwise. */
     void reserve(int group, GroupStateMachine state, boolean reserved, long now) {
         of(group, state, now).reserved = reserved;
     }
@@ -319,8 +336,8 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Writes a snapshot on the applier, for a state machine that cannot be saved in the background. Returns null on
-     * failure.
+     * Writes a snapshot on the applier thread, for a state machine that cannot be saved in the background. Returns the
+     * writer, which has not been committed yet, or null on failure.
      */
     private @Nullable SnapshotWriter written(int group, SnapshotMark mark, Due due) {
         SnapshotWriter writer;

@@ -24,7 +24,10 @@ final class StateLoader {
         this.handler = handler;
     }
 
-    /** Saves the handler's current state as its initial value. */
+    /**
+     * Keeps a serialized copy of the application's current state in memory, so that {@link #loadInitial} can reset the
+     * application to it.
+     */
     void rememberInitial() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
@@ -35,7 +38,10 @@ final class StateLoader {
         initial = out.toByteArray();
     }
 
-    /** Resets the handler to its initial value, and returns a state in which no entry is applied. */
+    /**
+     * Resets the application's state to the copy that {@link #rememberInitial} saved, and returns a replicated state
+     * with no applied entries.
+     */
     ReplicatedState loadInitial() throws IOException {
         handler.load(new ByteArrayInputStream(initial));
         return new ReplicatedState(group, handler);

@@ -27,7 +27,10 @@ final class StateLock {
         }
     }
 
-    /** Takes the read lock if nothing is being applied, even ahead of a waiting applier. */
+    /**
+     * Acquires the read lock without waiting, and returns false if the applier thread holds the write lock. An applier
+     * that is only waiting for the lock is overtaken.
+     */
     boolean tryLockRead() {
         return lock.readLock().tryLock();
     }

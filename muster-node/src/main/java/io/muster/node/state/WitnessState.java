@@ -37,7 +37,10 @@ public final class WitnessState extends GroupStateMachine {
         return true;
     }
 
-    /** Only advances the index and the membership. There are no results, because a witness proposes no commands. */
+    /**
+     * Updates the applied index and the membership from committed entries, without executing their commands. Returns no
+     * results, because a witness proposes no commands.
+     */
     @Override
     public Applied[] apply(List<Entry> entries, Runnable onProgress) {
         for (Entry entry : entries) {

@@ -36,15 +36,24 @@ public final class BackupFormat {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int SHA_BYTES = 32;
 
-    /** Writes the snapshot of one group. */
+    /** Supplies the bytes of each group's snapshot while a backup is being written. */
     public interface Source {
-        /** Writes exactly {@link Backup.Part#bytes()} bytes. */
+        /**
+         * Writes the group snapshot that {@code part} describes to {@code out}. Must write exactly {@link
+         * Backup.Part#bytes()} bytes.
+         */
         void copy(Backup.Part part, OutputStream out) throws IOException;
     }
 
-    /** Receives the snapshot of one group, before the checksum has been verified. */
+    /**
+     * Receives the groups' snapshots while a backup is being read. The bytes arrive before the backup's checksum has
+     * been verified.
+     */
     interface Sink {
-        /** Receives consecutive chunks; the last one completes the snapshot. */
+        /**
+         * Receives the next chunk of the snapshot that {@code part} describes. {@code last} is true for that snapshot's
+         * final chunk.
+         */
         void accept(Backup.Part part, byte[] chunk, boolean last);
     }
 
@@ -87,7 +96,10 @@ public final class BackupFormat {
         return read(in, copy, null, (part, chunk, last) -> {});
     }
 
-    /** Checks a backup, and that one of the keys decrypts it if it is encrypted. */
+    /**
+     * Verifies the format and checksum of a backup, and returns its description. For an encrypted backup, also verifies
+     * that one of {@code keys} decrypts it.
+     */
     public static Backup verify(InputStream in, BackupKeys keys) {
         return read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {});
     }
@@ -184,7 +196,7 @@ public final class BackupFormat {
         }
     }
 
-    /** Counts and copies the bytes that are read. */
+    /** An input stream that counts the bytes read through it and copies them to an output stream. */
     private static final class CopyingStream extends InputStream {
         private final InputStream in;
         private final OutputStream copy;

@@ -31,7 +31,10 @@ public final class BackupKeys {
         return config.get(StorageKeys.BACKUP_KEY_FILE).map(BackupKeys::read).orElse(NONE);
     }
 
-    /** Reads a file with one key on each line. Error messages never quote a key. */
+    /**
+     * Reads the backup encryption keys from a file that has one key per line. The keys are secret, so error messages
+     * never include them.
+     */
     public static BackupKeys read(Path file) {
         if (!Files.isRegularFile(file)) {
             // The name may be a key that was given in place of its file.

@@ -7,7 +7,10 @@ import io.muster.config.StorageKeys;
 public record BackupOptions(String description, int compression, BackupKeys keys) {
     private static final int DESCRIPTION_MAX = 1000;
 
-    /** Checks the description, which appears in logs. */
+    /**
+     * Strips whitespace from both ends of the backup's description. The description appears in logs, so it is rejected
+     * if it is too long or contains control characters.
+     */
     public BackupOptions {
         description = description.strip();
         if (description.length() > DESCRIPTION_MAX || description.chars().anyMatch(Character::isISOControl)) {

@@ -26,7 +26,10 @@ final class CustomLogCheck {
         this.name = storage.getClass().getName();
     }
 
-    /** Reads all entries, and returns for each group the index that precedes its first entry. */
+    /**
+     * Reads every log entry, and adds to {@code findings} if one is damaged or unreadable. Returns, by group id, the
+     * index that precedes the group's first stored entry.
+     */
     Map<Integer, Long> check(List<Finding> findings) {
         Map<Integer, Long> bases = new TreeMap<>();
         for (int group : log.groups()) {

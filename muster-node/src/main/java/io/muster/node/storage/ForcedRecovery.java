@@ -71,7 +71,10 @@ public final class ForcedRecovery {
     private final RandomGenerator random;
     private final NodeEnvironment environment;
 
-    /** Prepares the recovery of a directory, which must be locked and undamaged. */
+    /**
+     * Prepares to turn a node's data directory into a new cluster with that node as its only voter. The directory must
+     * be undamaged, and the caller must hold its lock.
+     */
     public ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment environment) {
         this.device = device;
         this.known = known;
@@ -111,7 +114,10 @@ public final class ForcedRecovery {
         return new ClusterId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
     }
 
-    /** Performs the recovery. */
+    /**
+     * Rewrites a stopped node's data directory so that the node becomes the only voter of a new cluster with the same
+     * data. Returns a description of the new cluster.
+     */
     public NewCluster recover(Storage storage, Path directory) {
         LogOwner owner = known.owner();
         UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
@@ -193,7 +199,10 @@ public final class ForcedRecovery {
         return Math.max(ApplyContext.recoveryOf(term) + 2, now.getEpochSecond()) * TERMS;
     }
 
-    /** Returns the configuration in which a node is the only member. */
+    /**
+     * Returns an encoded Raft configuration whose only member is {@code owner}, as a voter with the data directory id
+     * {@code data}.
+     */
     static Payload alone(LogOwner owner, long data) {
         Payload about = MemberInfo.of(owner.nodeId()).withData(data).encode();
         return Membership.of(List.of(new Membership.Member(owner.nodeKey(), Membership.Standing.VOTER, false, about)))

@@ -46,7 +46,7 @@ public final class GroupIds {
         return ids;
     }
 
-    /** Returns the id of a static group. */
+    /** Derives the numeric id of a group declared at startup from its name, so that all nodes compute the same id. */
     static int idOf(String name) {
         if (name.equals(MusterNode.DEFAULT_GROUP)) {
             return DEFAULT;
@@ -59,7 +59,10 @@ public final class GroupIds {
         return RESERVED + (int) (crc.getValue() % (Integer.MAX_VALUE - RESERVED)) + 1;
     }
 
-    /** Returns whether a group is a shard of entities and workflows. */
+    /**
+     * Returns whether a group name denotes a shard, one of the built-in groups across which the entity and workflow
+     * services spread their data.
+     */
     public static boolean isShard(String name) {
         return name.startsWith("muster-shard-");
     }
@@ -72,7 +75,8 @@ public final class GroupIds {
     /**
      * Returns the ids of the shards that are replicated on selected nodes only.
      *
-     * @throws DeploymentRejectedException if no other group lists the members of the cluster
+     * @throws DeploymentRejectedException if all groups are such shards; at least one group must run on every node, to
+     *     record the cluster's membership
      */
     public static Set<Integer> placed(Map<String, Integer> ids, MusterConfig config) {
         Set<Integer> placed = new TreeSet<>(ids.values());

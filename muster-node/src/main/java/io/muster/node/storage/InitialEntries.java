@@ -51,7 +51,10 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
                 });
     }
 
-    /** Returns the recorded directory id of a node that is the only voter; otherwise empty. */
+    /**
+     * Returns the data directory id that a stored configuration lists for the node {@code key}, if that node is the
+     * configuration's only voter. Otherwise returns empty.
+     */
     Optional<Long> dataOfOnlyVoter(long key) {
         return common().map(group -> newest(restored(group)))
                 .filter(members -> members != null && members.electorate().isOnly(key))

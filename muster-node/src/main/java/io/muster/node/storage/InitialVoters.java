@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 public record InitialVoters(Map<Long, String> ids) {
     private static final int VOTERS_MAX = 99;
 
-    /** Sorts the voters by id and checks their number. */
+    /**
+     * Sorts the voters by node id. Throws {@link IllegalArgumentException} unless there are between 1 and {@code
+     * VOTERS_MAX} voters.
+     */
     public InitialVoters {
         TreeMap<String, Long> sorted = new TreeMap<>();
         ids.forEach((key, id) -> sorted.put(id, key));
@@ -54,7 +57,10 @@ public record InitialVoters(Map<Long, String> ids) {
         return new InitialVoters(ids);
     }
 
-    /** Returns this node and the peers whose ids are configured. */
+    /**
+     * Returns the initial voters according to the settings: this node, and each peer that {@code muster.peers} lists
+     * with a node id.
+     */
     public static InitialVoters named(MusterConfig config) {
         Stream<String> peers = config.peers().list().stream().flatMap(peer -> Stream.ofNullable(peer.id()));
         return of(Stream.concat(peers, Stream.of(config.node().id())).toList());

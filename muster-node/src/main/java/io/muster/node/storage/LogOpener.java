@@ -38,10 +38,11 @@ record LogOpener(
     private static final int BLOCK_BYTES = 512;
 
     /**
-     * Opens the identity file and the log.
+     * Opens the node's log and the data directory's identity file, which names the node and its cluster.
      *
-     * @param known whether the directory already has an identity
-     * @throws DeploymentRejectedException if they belong to another node or do not match each other
+     * @param known whether the identity file already exists
+     * @throws DeploymentRejectedException if the log or the identity file belongs to another node, or the two do not
+     *     match
      */
     LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         LogStore custom = custom(owner);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class LogTask extends Mailbox.Item {
     private LogTask() {}
 
-    /** The write batch of one loop iteration, for any number of groups. */
+    /** A task that stores the log writes which all groups produced in one iteration of the event loop. */
     public static final class Batch extends LogTask {
         final List<Write> writes;
 
@@ -21,13 +21,16 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** Writes the first entries of groups that are about to start. */
+    /** A task that writes the first log entry of each group that is about to start. */
     public static final class Open extends LogTask {
         private final Supplier<List<Write>> first;
         final Runnable then;
         private @Nullable List<Write> writes;
 
-        /** Creates the task. {@code first} runs on the log thread, and {@code then} once its writes are durable. */
+        /**
+         * Creates a task that stores the first log entries of new groups. The log thread obtains the writes from {@code
+         * first}. The callback {@code then} runs once they are durable.
+         */
         public Open(Supplier<List<Write>> first, Runnable then) {
             this.first = first;
             this.then = then;
@@ -48,10 +51,13 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** Removes a deleted group from the log. */
+    /** A task that removes a deleted group's data from the log, which all groups share. */
     public static final class Forget extends LogTask {
         final int group;
-        /** Runs when the removal is durable. Only then may the group's snapshots be deleted. */
+        /**
+         * The callback to run once the deletion of the group's log entries is durable. Only then may the group's
+         * snapshots be deleted.
+         */
         final Runnable then;
 
         public Forget(int group, Runnable then) {
@@ -66,7 +72,7 @@ public abstract sealed class LogTask extends Mailbox.Item {
      */
     public static final class Change extends LogTask {
         final Runnable change;
-        /** Runs when the change is durable. */
+        /** The callback to run once this task's modification of the log is durable. */
         final Runnable then;
 
         public Change(Runnable change, Runnable then) {
@@ -75,7 +81,7 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** A read of the log for an operator. */
+    /** A task that runs an operator's read-only query against the log store, on the log thread. */
     public static final class Query extends LogTask {
         final Consumer<LogStore> query;
 
@@ -84,7 +90,7 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** Reads entries that are no longer in memory. */
+    /** A task that reads log entries from disk because they are no longer cached in memory. */
     public static final class Fetch extends LogTask {
         final int group;
         final long reader;

@@ -192,7 +192,10 @@ public final class LogWriter implements Duty {
         unconfirmed = true;
     }
 
-    /** Runs a write. Returns false if it must wait for disk space. */
+    /**
+     * Runs {@code change}, which writes to the log. Returns false if the disk is full, in which case the change must be
+     * retried later.
+     */
     private boolean written(Runnable change, long nowNanos) {
         try {
             change.run();

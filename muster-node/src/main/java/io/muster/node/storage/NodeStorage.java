@@ -65,7 +65,7 @@ public record NodeStorage(
         @Nullable LogIdentity identity,
         Runnable checkFiles) {
     private static final String SNAPSHOTS = "snap";
-    /** The marker file for snapshots that are kept in a custom storage. */
+    /** The path of an empty file whose presence shows that the node keeps its snapshots in a custom {@link Storage}. */
     private static final String CUSTOM_MARKER = SNAPSHOTS + "/elsewhere";
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -419,7 +419,7 @@ public record NodeStorage(
     /**
      * Returns a group's stored state from its log and its newest snapshot.
      *
-     * @throws StorageException if the log begins behind a snapshot that is damaged or missing
+     * @throws StorageException if the log has been compacted and no intact snapshot covers the removed entries
      */
     public Restored restored(int group) {
         Restored found = log.restored(group);
@@ -470,7 +470,7 @@ public record NodeStorage(
         return failure;
     }
 
-    /** Returns the rejection of a directory that is locked or belongs to another node. */
+    /** Returns the exception that fails the startup because the data directory is locked or belongs to another node. */
     static DeploymentRejectedException foreign(LogFailedException e) {
         DeploymentRejectedException failure = rejected("muster.data.dir: " + e.getMessage());
         failure.initCause(e);

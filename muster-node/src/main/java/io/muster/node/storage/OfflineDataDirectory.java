@@ -199,7 +199,10 @@ public final class OfflineDataDirectory implements DataDirectory {
         return new Finding(meaning, found.file(), found.offset(), found.what());
     }
 
-    /** Opens the custom log. Returns null if the log is built in or the directory has no identity. */
+    /**
+     * Opens the log of a custom {@link Storage}. Returns null if the node uses the built-in log, or if the data
+     * directory lacks the identity file that names its node and cluster.
+     */
     private @Nullable LogStore custom(LogDevice device) {
         LogIdentity known = IdentityFile.peek(device).orElse(null);
         LogStore log =
@@ -212,7 +215,10 @@ public final class OfflineDataDirectory implements DataDirectory {
         return log;
     }
 
-    /** Opens the snapshot store. A custom store needs the directory's identity. */
+    /**
+     * Opens the node's snapshot store. A custom store must be told which node owns the directory, so the built-in store
+     * is used if the identity file is missing.
+     */
     private SnapshotStore snapshots(LogDevice device, UUID cluster) {
         return IdentityFile.peek(device)
                 .map(known -> NodeStorage.snapshots(storage, known.owner(), directory, device))
@@ -367,7 +373,9 @@ public final class OfflineDataDirectory implements DataDirectory {
         return aside;
     }
 
-    /** Returns whether the files of an earlier, completed repair still exist. */
+    /**
+     * Returns whether the data directory still holds the damaged files that an earlier, completed repair moved aside.
+     */
     public boolean repairedBefore() {
         boolean begun = NodeMetadataFile.peek(new ReadOnlyDevice(directory))
                 .map(NodeMetadata::quarantined)

@@ -22,10 +22,11 @@ public final class OrphanedGroups {
     private final Set<Integer> ids;
 
     /**
-     * Finds the orphaned groups. Must run before the log thread starts.
+     * Finds the groups that have data on this node but are no longer declared by the application. Must run before the
+     * log thread starts.
      *
      * @param running ids of the groups that the application has
-     * @param creates whether groups can be created at run time; those are left to the catalog
+     * @param creates whether groups can be created at run time; if true, groups created that way are not included
      */
     public OrphanedGroups(NodeStorage storage, Collection<Integer> running, boolean creates) {
         this.storage = storage;
@@ -36,7 +37,8 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Deletes the groups in {@code muster.groups.retired}, and warns about the other orphans.
+     * Deletes the data of the groups named in {@code muster.groups.retired}. Logs a warning if data remains of other
+     * groups that the application no longer declares.
      *
      * @throws io.muster.DeploymentRejectedException if the application still has a retired group
      */

@@ -56,9 +56,10 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Reads the file, if there is one.
+     * Loads from {@code placement.state} the term, vote and voting restriction of each shard whose log this node has
+     * deleted or never had. The result is empty if the file does not exist.
      *
-     * @throws StorageException if it is damaged
+     * @throws StorageException if the file is damaged
      */
     public static ReplicaFloors read(LogDevice device) {
         ReplicaFloors floors = new ReplicaFloors(device);
@@ -183,7 +184,10 @@ public final class ReplicaFloors {
         }
     }
 
-    /** Returns the number of groups of which the log holds no usable replica. */
+    /**
+     * Returns the number of shards whose log this node has deleted or never had, and has not received from a leader
+     * since.
+     */
     long missing(LogStore log) {
         return rows.entrySet().stream()
                 .filter(row -> log.restored(row.getKey()).terms().lastIndex() <= row.getValue().floor)
@@ -191,10 +195,11 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Empties the log of a group and keeps its term and vote. The caller must sync the log. Idempotent.
+     * Deletes a group's log entries but keeps this node's term and vote, which are first saved in {@code
+     * placement.state}. The caller must sync the log afterwards. Repeating the call is safe.
      *
      * @param without a committed entry as of which this node is not a member of the group
-     * @return false if the disk has no space for the file, in which case the log is unchanged
+     * @return false if the disk has no space for {@code placement.state}, in which case the log is unchanged
      */
     public boolean drop(LogStore log, int group, EntryId without) {
         HardState hard = log.restored(group).hardState();

@@ -62,10 +62,16 @@ public final class StagedBackup {
     private static final String KEY = StorageKeys.RESTORE_FROM.name();
     private static final String STAGED = "restore.backup";
 
-    /** The name of the staged file while it is unpacked. */
+    /**
+     * The name to which the backup file in the data directory is renamed while it is being restored. The next start
+     * recognizes an interrupted restore by this name.
+     */
     private static final String UNPACKING = "restore.unpacking";
 
-    /** An empty file that exists while a configured backup is unpacked. */
+    /**
+     * The name of an empty marker file that exists while the backup in {@code muster.restore.from} is being restored.
+     * The next start recognizes an interrupted restore by this file.
+     */
     private static final String INCOMPLETE = "restore.incomplete";
 
     private final MusterConfig config;
@@ -97,7 +103,10 @@ public final class StagedBackup {
         this.backup = verify(source, groups, keys);
     }
 
-    /** Copies a backup into a directory while verifying it. A failure removes whatever was created. */
+    /**
+     * Verifies a backup and copies it into an empty data directory, from which the node restores it at its first start.
+     * On failure, deletes the files and directories that this call created.
+     */
     static Backup stage(Path directory, InputStream in) {
         for (String name :
                 List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING, INCOMPLETE)) {
@@ -222,21 +231,24 @@ public final class StagedBackup {
         return source.file;
     }
 
-    /** Returns whether {@code muster.restore.from} names the backup. */
+    /**
+     * Returns true if the backup comes from {@code muster.restore.from}, and false if it is a file in the data
+     * directory.
+     */
     public boolean isConfigured() {
         return source.configured;
     }
 
-    /** Returns whether an earlier start has begun to unpack the backup. */
+    /** Returns whether an earlier start of the node began to restore this backup but did not finish. */
     public boolean isInterrupted() {
         return source.interrupted;
     }
 
     /**
-     * Unpacks the backup.
+     * Restores the backup into this node's data directory, as the initial state of a new cluster.
      *
      * @param cluster the id of the new cluster
-     * @param progress runs after each chunk
+     * @param progress called after each chunk of snapshot data
      */
     public void unpack(ClusterId cluster, Runnable progress) {
         Runnable release;

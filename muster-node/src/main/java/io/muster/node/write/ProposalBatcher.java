@@ -60,7 +60,10 @@ public final class ProposalBatcher {
         this.replica = replica;
     }
 
-    /** Adds a proposal to the batch. Takes ownership of the envelope, and stamps it with the leader's time. */
+    /**
+     * Adds a proposal to the batch for the next log append. The leader's current time is written into {@code envelope},
+     * the encoded command, so the caller must not use the array afterwards.
+     */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
 
         batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, clock.millis())));
@@ -71,7 +74,10 @@ public final class ProposalBatcher {
         }
     }
 
-    /** Adds a forwarded proposal. Returns why it is malformed, or null if it was added. */
+    /**
+     * Adds a write that another node forwarded to the next batch of proposals. Returns null on success, or an error
+     * message if the write is malformed.
+     */
     public @Nullable String propose(RemoteCall call, Call.Propose sent) {
         byte[] envelope = sent.payload().toArray();
         EntryKind kind;
@@ -85,7 +91,9 @@ public final class ProposalBatcher {
         return null;
     }
 
-    /** Returns the size of the proposals that the replica has not received yet. */
+    /**
+     * Returns the total size in bytes of the proposals that have been collected but not yet passed to the Raft replica.
+     */
     public long batched() {
         return batchBytes + closedBytes;
     }

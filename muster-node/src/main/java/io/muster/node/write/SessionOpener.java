@@ -91,7 +91,9 @@ public final class SessionOpener {
         }
     }
 
-    /** Marks the session of a call as expired. */
+    /**
+     * Marks the deduplication session under which a write was sent as expired, so that later writes use a new session.
+     */
     void gone(WriteCall call) {
         NodeSession session = call.session;
         if (session != null) {

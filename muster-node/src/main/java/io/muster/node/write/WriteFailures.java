@@ -62,7 +62,10 @@ final class WriteFailures {
         }
     }
 
-    /** Returns the failure of a call that gets no further attempt. */
+    /**
+     * Returns the exception for a write that will not be retried. If the write may have reached a log, the exception
+     * reports an unknown outcome.
+     */
     MusterException finalFailure(WriteCall call) {
         if (call.ambiguous || call.underway) {
             String where = call.peer == 0 ? "" : " on " + node.nameOf(call.peer);

@@ -89,7 +89,10 @@ public final class WriteRouter {
         this.election = node.config().timing().electionTimeout();
     }
 
-    /** Dispatches a new call, or queues it behind the calls that wait. */
+    /**
+     * Sends a new write to the leader. If earlier writes are still waiting to be sent, queues the write behind them to
+     * keep the order.
+     */
     public void arrive(WriteCall call, long now) {
         call.order = ++orders;
         outstanding.add(call);
@@ -101,7 +104,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Dispatches a call that opens a session, ahead of all waiting calls. */
+    /**
+     * Sends the internal write that opens this node's deduplication session. It goes ahead of all queued writes,
+     * because they cannot be sent without the session.
+     */
     void start(WriteCall call, long now) {
         call.order = --openings;
         outstanding.add(call);
@@ -176,7 +182,10 @@ public final class WriteRouter {
         waiting.put(call.order, call);
     }
 
-    /** Records a change of leader. The outcome of attempts sent to the old one is unknown. */
+    /**
+     * Records a change of leader, and schedules the pending writes for a retry. A write that was forwarded to the old
+     * leader counts as possibly applied. {@code self} is true if this node is the new leader.
+     */
     public void leaderIs(long key, boolean self, long now) {
         leader = key;
         leading = self;
@@ -197,7 +206,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Marks the attempts that were forwarded to a disconnected peer as lost. */
+    /**
+     * Schedules a retry of the unanswered writes that were forwarded to a peer which has now disconnected. These writes
+     * count as possibly applied.
+     */
     public void callsDisconnected(long peer, long now) {
         for (Iterator<WriteCall> all = remote.values().iterator(); all.hasNext(); ) {
             WriteCall call = all.next();
@@ -208,7 +220,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Schedules a retry of an attempt whose outcome is unknown. */
+    /**
+     * Schedules a retry of a write whose latest attempt has an unknown outcome, and records that the write may already
+     * be in a log.
+     */
     public void lost(WriteCall call, long now) {
         call.underway = false;
         call.ambiguous = true;
@@ -339,7 +354,7 @@ public final class WriteRouter {
         return new String(reply.payload().toArray(), StandardCharsets.UTF_8);
     }
 
-    /** Expires overdue calls and retries waiting ones. */
+    /** Fails the writes whose deadline has passed, and sends again those that are due for a retry. */
     public void tick(long now) {
         MusterException ahead = waiting.isEmpty() ? null : waiting.firstEntry().getValue().refusal;
         int kept = 0;
@@ -386,7 +401,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Returns whether any call is pending, so that the group needs ticks. */
+    /**
+     * Returns whether any write is pending. If so, the group needs timer ticks to retry writes and enforce their
+     * deadlines.
+     */
     public boolean waits() {
         return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
     }

@@ -25,7 +25,7 @@ class ClusterFormationTest extends WithCluster {
     private static final WriteOptions SHORT = WriteOptions.of(Duration.ofMillis(400));
 
     @Test
-    void peersWithoutIdsFormAClusterOnlyWhenAllHaveAnswered() {
+    void peersConfiguredByAddressOnlyFormAClusterOnlyWhenAllHaveAnswered() {
         cluster = Cluster.of(directory, 3).bare();
         Cluster.Member first = cluster.start(0);
         cluster.start(1);
@@ -90,7 +90,7 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void aLaterEditOfThePeersChangesNoVoters() {
+    void editingThePeerListAfterBootstrapDoesNotChangeTheVoters() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
         // The first entry has only ids; the leader adds the addresses after all members have connected.

@@ -113,7 +113,7 @@ class DnsBootstrapTest extends WithCluster {
 
     /** Otherwise each node would pick the peers that answered first, and two clusters could form. */
     @Test
-    void moreNodesThanExpectedDoNotBootstrap() {
+    void noClusterFormsWhileDnsListsMoreNodesThanExpected() {
         cluster = Cluster.of(directory, 4)
                 .byName(this::resolve)
                 .with("muster.bootstrap.expect", "3")
@@ -182,7 +182,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void rejectedNodeReportsTheReason() {
+    void nodesWithDifferentClusterNamesReportTheMismatch() {
         cluster = Cluster.of(directory, 2).byName(this::resolve);
         records = List.of("127.0.0.1", "127.0.0.2");
         Cluster.Member first = cluster.start(0);

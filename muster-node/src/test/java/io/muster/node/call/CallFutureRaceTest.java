@@ -57,7 +57,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void timedOutWaiterDoesNotLoseTheOutcome() {
+    void waiterThatTimesOutDoesNotKeepOtherWaitersFromGettingTheResult() {
         Race.over(Scene::new)
                 .with(scene -> scene.future.settle(1))
                 .with(scene -> scene.seen = scene.get(System.nanoTime() % 3_000))
@@ -94,7 +94,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void harnessDetectsSettlingWithoutCompareAndSet() {
+    void raceHarnessCatchesAPlantedBugThatCompletesAFutureWithoutCompareAndSet() {
         Race.over(Hasty::new)
                 .with(hasty -> hasty.first = hasty.settle(1))
                 .with(hasty -> hasty.second = hasty.settle(2))
@@ -102,7 +102,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void harnessDetectsAWaiterThatErasesTheOutcome() {
+    void raceHarnessCatchesAPlantedBugInWhichAWaiterErasesTheResult() {
         Race.over(Hasty::new)
                 .with(hasty -> hasty.settle(1))
                 .with(Hasty::waitAndGiveUp)

@@ -67,7 +67,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void oversizedCallIsAdmittedOnlyAlone() {
+    void callLargerThanTheByteLimitRunsOnlyWithNoOtherCallInFlight() {
         CallLimiter limiter = limiter(10, 100);
         assertNull(limiter.enter(500, ID));
         assertInstanceOf(OverloadedException.class, limiter.enter(1, ID));

@@ -60,7 +60,7 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void harnessDetectsAcknowledgingSequenceNumbersWithoutCompareAndSet() {
+    void raceHarnessCatchesAPlantedBugThatAcknowledgesCallsWithoutCompareAndSet() {
         Race.over(Careless::new)
                 .with(Careless::advance)
                 .with(Careless::advance)

@@ -84,7 +84,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void commandIdAlreadyUsedByACallDoesNotCountAsUnused() {
+    void commandIdCanBeClaimedOnlyIfNoCallHasUsedIt() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSessions.Allocation drawn = sessions.allocateAndClaim();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");

@@ -37,7 +37,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void eachConditionIsMetWhenTheLeaderDiesAndComesBack() throws Exception {
+    void waitsForLeaderAndMemberChangesCompleteWhenTheLeaderDiesAndRestarts() throws Exception {
         Cluster.Member first = cluster.start(0);
         CompletableFuture<String> elected = when(first).leaderElected();
         assertTrue(soon(when(first).offline()).startsWith("MUSTER-"));
@@ -91,7 +91,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void memberConditionsMatchTheCurrentLabels() throws Exception {
+    void waitForMembersWithALabelSeesLabelsThatChangeAtARestart() throws Exception {
         cluster.with("muster.node.labels", "zone-a,disk=ssd");
         Cluster.Member first = cluster.start(0);
         cluster.with("muster.node.labels", "zone-b");

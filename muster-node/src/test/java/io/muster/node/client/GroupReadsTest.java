@@ -124,7 +124,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void leaseReadWaitsForTheAnnouncedCommitIndex() {
+    void leaseReadWaitsUntilTheCommitIndexInTheLeaseIsApplied() {
         apply(3);
         lease(200, 5);
         before.add(() -> apply(5));
@@ -133,7 +133,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void readsInTheSecondHalfOfALeaseRenewItOnce() {
+    void manyReadsInTheSecondHalfOfALeaseRequestOnlyOneRenewal() {
         lease(200, 0);
         groupContext.now = 99 * MILLI;
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
@@ -158,7 +158,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void sessionReadWaitsOnlyForTheIndexOfItsToken() {
+    void sessionReadWaitsOnlyUntilTheLogIndexInItsSessionTokenIsApplied() {
         readLeases.caughtUpAsOf(0);
         apply(7);
         before.add(() -> apply(9));
@@ -195,7 +195,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void failedBoundedReadReportsTheAgeOfTheState() {
+    void readThatExceedsItsStalenessBoundFailsAndReportsTheAgeOfTheState() {
         readLeases.caughtUpAsOf(0);
         groupContext.now = 300 * MILLI;
         for (int i = 0; i < 3; i++) {
@@ -212,7 +212,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void boundedReadWithoutAQuorumFailsAsStale() {
+    void boundedStalenessReadFailsAsStaleWithoutAQuorum() {
         groupContext.meanwhile = () -> requests.drain(
                 request -> ((ReadCall) request).mayRun.settleFailure(new NoQuorumException("planted", TIMEOUT, null)));
         StaleReadException stale = assertThrows(

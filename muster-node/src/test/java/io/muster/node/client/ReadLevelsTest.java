@@ -75,7 +75,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void aSessionSeesItsOwnWritesOnEveryMemberAndNeverGoesBack() {
+    void sessionReadSeesTheSessionsEarlierWritesOnEveryMember() {
         ClientSession client = ClientSession.begin();
         for (int i = 1; i <= 200; i++) {
             Cluster.Member writer = cluster.get(i % 3);

@@ -74,7 +74,7 @@ class WatchesTest {
     }
 
     @Test
-    void conditionThatAlreadyHoldsCompletesAtOnceWithoutAWatch() {
+    void waitForAConditionThatAlreadyHoldsCompletesImmediately() {
         view.leader = "n2";
         assertEquals("n2", watches.leaderElected().getNow(""));
         assertEquals("n2", watches.isFollower().getNow(""));
@@ -84,7 +84,7 @@ class WatchesTest {
     }
 
     @Test
-    void aConditionCompletesWhenItIsMetAndCanBeAskedForAgain() {
+    void waitForLeadershipCompletesOnElectionAndANewWaitCompletesOnTheNextOne() {
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> ready = watches.online();
         watches.evaluate();
@@ -228,7 +228,7 @@ class WatchesTest {
     }
 
     @Test
-    void openWatchesAreBoundedAndReleaseTheirCapacity() {
+    void watchBeyondTheLimitIsRefusedUntilAnotherWatchIsCancelled() {
         List<CompletableFuture<Long>> all = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             all.add(watches.isLeader());

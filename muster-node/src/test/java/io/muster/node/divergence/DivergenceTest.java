@@ -153,7 +153,7 @@ class DivergenceTest {
     }
 
     @Test
-    void leaderWithEqualResultsButDifferentStateIsRepairedUnderLoad() {
+    void leaderWhoseStateDivergesWithoutAffectingCommandResultsIsRepairedUnderLoad() {
         startAll();
         add("a");
         converged();
@@ -183,7 +183,7 @@ class DivergenceTest {
     }
 
     @Test
-    void inReportModeTheMinorityKeepsServing() {
+    void divergedReplicaKeepsServingIfDivergenceIsConfiguredToBeOnlyReported() {
         startAll("muster.divergence", "report");
         machines[2].bias = 2;
         add("a");

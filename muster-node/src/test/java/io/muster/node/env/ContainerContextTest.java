@@ -48,7 +48,7 @@ final class ContainerContextTest {
     }
 
     @Test
-    void anUndeclaredCheckedExceptionIsNotTakenForAFailureOfTheServer() {
+    void undeclaredCheckedExceptionOfATaskReachesTheCallerUnwrapped() {
         // A server's proxy wraps what its interface does not declare.
         ContainerContext context = new ContainerContext(task -> {
             try {

@@ -46,7 +46,7 @@ class EventHubTest {
     }
 
     @Test
-    void queueWithoutListenersDropsTheOldestEvents() {
+    void oldestEventsAreDroppedIfTheQueueFillsUpBeforeAListenerIsAdded() {
         publish(1, 3_000);
         hub.listen(event -> heard.add(event.term()));
         await(3_000 - 1_023, 3_000);

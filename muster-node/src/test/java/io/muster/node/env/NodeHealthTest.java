@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class NodeHealthTest {
     @Test
-    void haltedNodesErrorMentionsTheFailedLogIndexOnce() {
+    void errorOfAHaltedNodeNamesTheFailedLogIndexOnlyOnce() {
         NodeHealth health = new NodeHealth();
         health.fail(NodeHealth.Part.APPLIER, new ApplyHaltedException(7, "Error: planted", null));
         assertEquals(
@@ -21,7 +21,7 @@ final class NodeHealthTest {
     }
 
     @Test
-    void haltedNodesErrorOmitsAnUnknownLogIndex() {
+    void errorOfAHaltedNodeNamesNoLogIndexIfNoneIsKnown() {
         NodeHealth health = new NodeHealth();
         health.fail(NodeHealth.Part.APPLIER, new IllegalStateException("planted"));
         assertTrue(health.refusal(null).getMessage().startsWith("MUSTER-0402 this node stopped applying: MUSTER-9002"));

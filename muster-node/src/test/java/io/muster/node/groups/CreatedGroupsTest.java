@@ -220,7 +220,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Each segment's header lists all groups, and overflowing it would halt the node. */
     @Test
-    void createFailsWhenALogSegmentCannotListMoreGroups() {
+    void creatingAGroupFailsAtTheGroupLimitThatTheLogSegmentSizeImposes() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.log.segment-size", "32KiB")
                 .with("muster.limits.command-size", "2KiB");
@@ -315,7 +315,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void aNodeLogsThatItHasStoppedADeletedGroupBeforeItErasesTheData() {
+    void nodeAppendsItsStopOfADeletedGroupToTheRaftLogBeforeErasingTheData() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();
@@ -357,7 +357,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void returningNodeCatchesUpWithDeletionAndRecreation() {
+    void nodeThatWasDownWhileAGroupWasDeletedAndRecreatedServesTheNewGroup() {
         start(3, 3);
         assertEquals(5, add(create(0), 5));
         on(2);

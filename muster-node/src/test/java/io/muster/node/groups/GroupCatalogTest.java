@@ -139,7 +139,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void deletionUsesTheNewestReportedConfiguration() {
+    void groupDeletionWaitsForAMajorityOfTheNewestConfigurationThatAMemberReported() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 1, 1, 4, 5);
@@ -151,7 +151,7 @@ class GroupCatalogTest {
 
     /** Node 1 was the leader before node 2, and appended a configuration that no other node received. */
     @Test
-    void uncommittedConfigurationOfAnOlderTermIsIgnored() {
+    void groupDeletionWaitsForAMajorityOfTheConfigurationWithTheHighestTerm() {
         int id = create("a").id();
         members = Membership.ofVoters(2, 3, 5, 6, 7);
         order(new Delete(NAME, id));
@@ -175,7 +175,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void createChecksTheKindAndTheGroupLimit() {
+    void createIsRefusedIfTheNameBelongsToAnotherKindOfGroupOrTheGroupLimitIsReached() {
         create("a");
         Answer other = create("b");
         assertEquals(Verdict.OTHER_KIND, other.verdict());

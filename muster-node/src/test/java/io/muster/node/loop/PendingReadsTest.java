@@ -94,7 +94,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD2")
-    void unansweredRequestIsRepeatedWithANewId() {
+    void unansweredReadIndexRequestIsRepeatedWithANewId() {
         ReadCall call = arrive();
         gate.sendRequests(0);
         gate.sendRequests(1);
@@ -130,7 +130,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void aReadThatIsNotAppliedInTimeNamesTheIndex() {
+    void readThatTimesOutWaitingForAnEntryToBeAppliedReportsItsIndex() {
         gate.leaderIs(2, 0);
         ReadCall call = arrive();
         gate.sendRequests(0);
@@ -143,7 +143,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void timeoutReportsAMissingLeaderOrQuorum() {
+    void timedOutReadReportsWhetherALeaderOrAQuorumWasMissing() {
         ReadCall nobody = arrive();
         gate.sendRequests(0);
         gate.tick(DEADLINE);
@@ -158,7 +158,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void refusedRequestIsRepeatedAfterAPauseOrWhenALeaderAppears() {
+    void refusedReadIndexRequestIsRetriedAfterADelayOrWhenALeaderAppears() {
         arrive();
         gate.sendRequests(0);
         gate.refused(asked.get(0), new Refusal.NotLeader(0), 0);
@@ -186,7 +186,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void waitingForAnIndexSendsNoRequest() {
+    void readThatWaitsForAGivenLogIndexSendsNoReadIndexRequest() {
         ReadCall there = arrive(ReadCall.Need.INDEX, APPLIED);
         ReadCall far = arrive(ReadCall.Need.INDEX, 9);
         ReadCall near = arrive(ReadCall.Need.INDEX, 7);

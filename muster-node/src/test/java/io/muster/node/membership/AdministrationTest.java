@@ -79,7 +79,7 @@ class AdministrationTest extends WithCluster {
 
     /** The deadline may expire at any point. The failure is definite only before a request was sent. */
     @Test
-    void changeThatFailsAsDefiniteNeverTakesEffect() {
+    void membershipChangeReportedAsDefinitelyFailedNeverTakesEffect() {
         Cluster.Member third = cluster.others(leader).get(1);
         String id = third.id();
         String address = cluster.address(cluster.indexOf(third));
@@ -99,7 +99,7 @@ class AdministrationTest extends WithCluster {
 
     /** The new node is already a member at the deadline, so the failure cannot be definite. */
     @Test
-    void halfFinishedReplacementHasAnUnknownOutcome() {
+    void memberReplacementThatTimesOutHalfwayReportsAnUnknownOutcome() {
         String id = cluster.others(leader).get(1).id();
         MembershipException late = assertThrows(
                 MembershipException.class, () -> of(follower).replace(id, "n9", "127.0.0.1:1", Duration.ofSeconds(2)));
@@ -109,7 +109,7 @@ class AdministrationTest extends WithCluster {
 
     /** The node's configuration already shows the result, but may be stale. */
     @Test
-    void isolatedNodeDoesNotReportAChangeAsComplete() {
+    void isolatedNodeDoesNotReportAMembershipChangeAsComplete() {
         follower.gate().cut = true;
         String id = cluster.others(leader).get(1).id();
         Administration own = of(follower);
@@ -155,7 +155,7 @@ class AdministrationTest extends WithCluster {
     }
 
     @Test
-    void impossibleChangesAreRefusedWithAReason() {
+    void impossibleMembershipChangesAreRefusedWithAReason() {
         assertRefused(Reason.IMPOSSIBLE, "not a member", () -> of(follower).promote("n9", Cluster.TIMEOUT));
         assertRefused(
                 Reason.IMPOSSIBLE, "does not vote", () -> of(follower).transfer(Cluster.GROUP, "n9", Cluster.TIMEOUT));

@@ -97,7 +97,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void minimumVoterCountProtectsDeadVotersButNotLearners() {
+    void atTheMinimumVoterCountDeadLearnersAreRemovedButDeadVotersAreKept() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(3)));
         assertEquals(List.of(), after(MINUTE, 1, voters(3)));

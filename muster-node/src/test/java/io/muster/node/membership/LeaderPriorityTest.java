@@ -94,7 +94,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void laggingOrUnreachableVoterIsNotChosen() {
+    void laggingOrUnreachableVoterIsNotChosenAsTheNextLeader() {
         eager.putAll(Map.of(N2, 2 + 8, N3, 2 + 7));
         LeaderPriority leaderPriority = of("normal", "0");
         assertEquals(N3, first(leaderPriority, leading(1, 1_000, 9_000), 20).getKey());
@@ -104,7 +104,7 @@ class LeaderPriorityTest {
 
     /** A voter with a full disk under light load is never far behind, but never catches up. */
     @Test
-    void voterThatStoresNoNewEntriesIsNotChosen() {
+    void voterWhoseLogStopsAdvancingIsNotChosenAsTheNextLeader() {
         eager.put(N2, 2 + 8);
         LeaderPriority leaderPriority = of("normal", "0");
         for (int look = 0; look < 50; look++) {
@@ -119,7 +119,7 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void newTermRestartsTheWaitingPeriod() {
+    void newTermRestartsTheDelayBeforeATransferToAHigherPriorityVoter() {
         eager.put(N2, 2 + 1);
         LeaderPriority leaderPriority = of("normal", "0");
         assertEquals(0L, first(leaderPriority, leading(1, 9_000, 9_000), 3).getKey());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LocalIdentityTest extends AdmissionFixture {
     /** Quarantine would withhold the vote that an interrupted promotion needs, and no leader could lift it. */
     @Test
-    void aRestartedLearnerIgnoresADataLossAccusationFromAPeerWithAnOutdatedLog() {
+    void restartedLearnerIgnoresAnOutdatedPeersClaimThatTheLearnerLostItsData() {
         status = status(naming("n1", 1), 110, 0);
         admission.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
         assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());

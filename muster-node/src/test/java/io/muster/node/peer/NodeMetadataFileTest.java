@@ -125,7 +125,7 @@ class NodeMetadataFileTest {
 
     /** Guards against: a full disk and a power loss leave a file that prevents every start. */
     @Test
-    void truncatedFileIsRecreatedWithItsContent() throws IOException {
+    void truncatedMetadataFileIsRestoredToFullSizeWithoutLosingItsContent() throws IOException {
         open().write(FRESH.started(1));
         open().write(FRESH.started(1).started(2));
         try (FileChannel file = FileChannel.open(directory.resolve(NodeMetadataFile.NAME), StandardOpenOption.WRITE)) {

@@ -50,7 +50,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void aNodeOfAnotherClusterWithAKnownNodeIdIsRejectedAsForeignNotAsWiped() {
+    void nodeOfAnotherClusterThatUsesAMembersIdIsRejectedAsWrongCluster() {
         assertNull(answer(5, 1, 100));
         long own = admission.info(0, null).data();
         assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Admission.NOTHING, 7, own + 1), false));
@@ -95,7 +95,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void newDirectoryIsAcceptedOnlyAfterACommittedConfigurationRecordsIt() {
+    void peerWithANewDataDirectoryIsAcceptedOnlyOnceACommittedConfigurationListsIt() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101));
         JoinRequests.Claim claim = admission.claims().all().iterator().next();
@@ -190,7 +190,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Automatic repair uses this count to find out whether a majority runs. */
     @Test
-    void probeReplyHasTheVoterCountOnlyIfThisNodeVotes() {
+    void nodeTellsAProbingPeerTheNumberOfVotersOnlyIfItIsAVoterItself() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
         assertEquals(3, admission.info(0, asks).voters());
         assertEquals(0, admission.info(0, n2(5, 1, 100, Admission.NOTHING)).voters(), "that one has not asked");
@@ -330,7 +330,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a node that is unaware of its removal quarantines one that has just joined. */
     @Test
-    void removedMemberCannotQuarantineThisNode() {
+    void nodeIgnoresADataLossReportFromARemovedMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
@@ -341,7 +341,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a new voter accepts a removed node's rejection and never votes again. */
     @Test
-    void memberOfAnOutdatedConfigurationCannotQuarantineThisNode() {
+    void nodeIgnoresADataLossReportFromAPeerListedOnlyInAnOutdatedConfiguration() {
         Membership named = naming("n1", metadata.now().data());
         Membership without =
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
@@ -362,7 +362,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void aNewlyJoinedNodeDoesNotTakePeersFromABootstrapConfigurationForCurrentMembers() {
+    void joiningNodeTreatsAPeerListedOnlyInAnInitialConfigurationAsRemoved() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
@@ -396,7 +396,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a lagging peer quarantines a voter that does not know its commit index yet. */
     @Test
-    void newDataDirectoryIsAcceptedIfAnUncommittedConfigurationListsItAsAVoter() {
+    void peerWithANewDataDirectoryIsAcceptedIfAnUncommittedConfigurationMakesItAVoter() {
         Membership votes = THREE.with(List.of(
                 new Change(N1, Standing.VOTER, MemberInfo.of("n1").withData(1).encode()),
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));

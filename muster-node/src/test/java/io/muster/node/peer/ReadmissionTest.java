@@ -132,7 +132,7 @@ class ReadmissionTest extends WithCluster {
 
     /** The new group has an empty log, and its name sorts before that of the default group. */
     @Test
-    void newStaticGroupIsNotMistakenForDataLoss() {
+    void groupFirstDeclaredAtARestartIsNotMistakenForDataLoss() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.awaitContact();

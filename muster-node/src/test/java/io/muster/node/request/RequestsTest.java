@@ -52,7 +52,7 @@ class RequestsTest extends WithCluster {
     }
 
     @Test
-    void everyNodeReachesEveryNodeWithTheLargestBody() {
+    void everyNodeCanSendARequestOfTheMaximumSizeToEveryNode() {
         startConnected(3);
         byte[] large = new byte[Requests.BODY_BYTES_MAX];
         new Random(1).nextBytes(large);
@@ -70,7 +70,7 @@ class RequestsTest extends WithCluster {
     }
 
     @Test
-    void failuresAreDefiniteOnlyIfTheHandlerWasNotCalled() throws Exception {
+    void failedRequestIsReportedAsWithoutEffectOnlyIfItsHandlerNeverRan() throws Exception {
         startConnected(2);
         assertFails(Reason.UNREACHABLE, Outcome.DEFINITE, at(0).send("n9", "echo", PING, Cluster.TIMEOUT));
         AutoCloseable throwing = at(1).serve("t", body -> {
@@ -93,7 +93,7 @@ class RequestsTest extends WithCluster {
     }
 
     @Test
-    void openRequestsAreBoundedAndEndWithTheConnection() {
+    void pendingRequestsToAPeerAreLimitedInNumberAndFailWhenItsConnectionCloses() {
         startConnected(2);
         AtomicInteger calls = new AtomicInteger();
         var unused = at(1).serve("hang", body -> {

@@ -62,7 +62,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void customSnapshotStoreIsWrittenAndRestored() {
+    void nodeWritesSnapshotsToACustomStoreAndRestartsFromThem() {
         List<String> lines = run();
         Path data = cluster.data(0);
         assertTrue(Files.exists(data.resolve(APART + "/snap")) && Files.exists(data.resolve("log")));
@@ -125,7 +125,7 @@ class SnapshotChoiceTest extends WithCluster {
     }
 
     @Test
-    void customSnapshotStoreOfAnotherNodeIsRefusedWithItsMessage() {
+    void startFailsWithTheStoresMessageIfACustomSnapshotStoreBelongsToAnotherNode() {
         cluster = Cluster.of(directory, 1);
         cluster.storage = new Storage() {
             @Override

@@ -46,7 +46,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void followerWithARecentEnoughSnapshotIsTheSource() {
+    void snapshotIsDownloadedFromAFollowerThatHasARecentEnoughOne() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         Snapshots.take(third.store, 1, 170, BYTES);
@@ -62,7 +62,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void leaderIsTheSourceIfNoFollowerHasASnapshot() {
+    void snapshotIsDownloadedFromTheLeaderIfNoFollowerHasARecentEnoughOne() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 99, BYTES);
         follower.offer(leader, 1, mark, other, third);
@@ -78,7 +78,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** An older snapshot could leave a gap before the leader's log. */
     @Test
-    void followerSnapshotOlderThanTheOfferIsIgnored() {
+    void followerSnapshotOlderThanTheOneTheLeaderOfferedIsNotDownloaded() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 99, BYTES);
         loses = sent -> {
@@ -209,7 +209,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void followerServesOnePeerAtATimeAndNoneWhileItFetches() {
+    void followerSendsSnapshotsToOnePeerAtATimeAndToNoneWhileDownloading() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         Snapshots.take(other.store, 2, 100, BYTES);

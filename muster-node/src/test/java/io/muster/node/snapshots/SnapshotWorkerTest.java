@@ -134,7 +134,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void fetchOfADeletedSnapshotFailsWithoutAnotherOffer() {
+    void downloadFailsIfTheSenderHasDeletedTheSnapshotAndOffersNoOther() {
         follower.offer(leader, 1, mark);
         run(1000);
         assertEquals(List.of("failed 1/100: the node that offered it does not have it any more"), follower.reports);
@@ -176,7 +176,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void newSourceWithoutTheSameSnapshotSendsItsOwn() {
+    void downloadSwitchesToANewerSnapshotIfTheNewSourceLacksTheOriginalOne() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 200, BYTES);
         follower.offer(leader, 1, mark);
@@ -205,7 +205,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void unresponsiveSourceFailsTheFetchAndTheNextOfferResumesIt() {
+    void downloadFailsIfTheSenderStopsAnsweringAndResumesWhenTheSnapshotIsOfferedAgain() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 10 * Snapshots.CHUNK;
@@ -268,7 +268,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void aFullDiskEndsTheFetchWithItsReason() {
+    void snapshotDownloadOnAFullDiskFailsAndReportsTheSpaceNeeded() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.disk.room(BYTES - 1);
         follower.offer(leader, 1, mark);
@@ -309,7 +309,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
 
     /** A full disk is tolerated, but an I/O failure that follows it is not. */
     @Test
-    void failedCleanupAfterAFullDiskHaltsTheWorker() {
+    void ioErrorWhileDiscardingADownloadOnAFullDiskHaltsTheWorker() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.disk.failWith((op, name) -> {
             if (op == CrashDevice.Op.WRITE) {

@@ -126,7 +126,7 @@ class ApplierTest {
     }
 
     @Test
-    void snapshotRequestThatNeverGetsAnIndexExpires() {
+    void snapshotRequestExpiresIfItsCallerNeverChoosesALogIndex() {
         Capture capture = capture();
         assertEquals(true, capture.ready().getNow(false));
         applier.doWork(Captures.LAPSE.toNanos());

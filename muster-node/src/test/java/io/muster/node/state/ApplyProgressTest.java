@@ -127,7 +127,7 @@ class ApplyProgressTest {
 
     /** Guards against: liveness fails during a long restore, and the platform restarts the node forever. */
     @Test
-    void longReplayAndLargeRestoreCountAsProgress() {
+    void longReplayOrSnapshotRestoreIsNotReportedAsAStall() {
         SnapshotMark mark = written();
         assertTrue(stalledMax < STUCK, () -> "written: " + stalledMax);
         GroupStateMachine restored = new GroupStateMachine("g", new Slow(0));

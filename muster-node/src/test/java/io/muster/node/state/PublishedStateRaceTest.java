@@ -102,7 +102,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void initialDigestIsCorrectWhileACommandIsApplied() {
+    void digestReadDuringTheFirstCommandIsThatOfTheEmptyState() {
         AtomicReference<GroupStateMachine> state = new AtomicReference<>();
         List<GroupStateMachine.Digest> seen = new CopyOnWriteArrayList<>();
         CommandHandler busy = (command, context) -> {
@@ -143,7 +143,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void harnessDetectsATornDigest() {
+    void raceHarnessCatchesAPlantedBugThatPublishesADigestNonAtomically() {
         Race.over(Torn::new).with(Torn::apply).with(Torn::read).isLost(torn -> assertFalse(torn.torn));
     }
 
@@ -184,7 +184,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void harnessDetectsAPhaseChangeWithoutCompareAndSet() {
+    void raceHarnessCatchesAPlantedBugThatSetsThePhaseWithoutCompareAndSet() {
         Race.over(Hasty::new)
                 .with(Hasty::stopping)
                 .with(Hasty::fail)

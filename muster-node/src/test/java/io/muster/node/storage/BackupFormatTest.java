@@ -76,7 +76,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void aBackupWithoutOptionsHasFormatOne() throws IOException {
+    void backupWithoutOptionsIsWrittenInFormatVersionOne() throws IOException {
         byte[] backup = write(new BackupOptions("", 0, BackupKeys.NONE), new byte[] {7});
         assertEquals(
                 "4d5553545242414b" + "00000001" + "0000000000000009" + "000163" + "00026e31" + "00000001" + "00026730"
@@ -85,7 +85,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void aRecordedBackupOfFormatTwoIsRead() throws IOException {
+    void recordedBackupInFormatVersionTwoIsReadable() throws IOException {
 
         assertArrayEquals(
                 CARD, read(Files.readAllBytes(Path.of("src/test/resources/backups/format-2.backup")), keys(KEY)));
@@ -124,7 +124,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void damageIsNotReportedAsAWrongKey() throws IOException {
+    void damagedBackupIsNotReportedAsAWrongEncryptionKey() throws IOException {
         BackupKeys keys = keys(KEY);
         byte[] intact = write(new BackupOptions("text", 3, keys), CARD, CARD);
         for (int at = 0; at < intact.length; at++) {
@@ -156,7 +156,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void badKeysAndDescriptionsAreRefused() {
+    void invalidEncryptionKeysAndBackupDescriptionsAreRefused() {
         assertRefused("at least 32", () -> keys(KEY.substring(1)));
         assertRefused("at least 32", () -> keys("# none\n"));
         assertRefused("not its content", () -> MusterNode.builder()

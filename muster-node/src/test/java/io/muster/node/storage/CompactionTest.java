@@ -110,7 +110,7 @@ class CompactionTest extends WithCluster {
 
     /** A thousand entries are retained for followers, which at one write per hour would pin the log for weeks. */
     @Test
-    void idleGroupDoesNotPinTheSharedLog() {
+    void rarelyWrittenGroupDoesNotPreventDeletionOfSharedLogSegments() {
         cluster = Cluster.of(directory, 1)
                 .twoGroups()
                 .with("muster.limits.command-size", "128KiB")
@@ -145,7 +145,7 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void inMemoryLogIsCompactedToo() {
+    void inMemoryLogIsCompacted() {
         cluster = often(1).with("muster.data.dir", "memory:");
         cluster.start(0);
         write(1, 100);

@@ -192,7 +192,7 @@ class DiskFullTest extends WithCluster {
     /** The end of each log is reserved for votes, so the cluster can still elect a leader and serve reads. */
     @ParameterizedTest
     @ValueSource(ints = {1, 24})
-    void fullDisksAllowReadsAndElectionsAndRefuseWritesAsDefinite(int writers) {
+    void clusterWithFullDisksRefusesWritesButServesReadsAndElectsALeader(int writers) {
         start();
         Cluster.Member leader = cluster.leader();
         disks.values().forEach(disk -> disk.full = true);

@@ -61,7 +61,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void onlyChangesAreLogged() {
+    void lowDiskSpaceIsLoggedOnlyWhenItBeginsAndEnds() {
         try (LogLines lines = new LogLines()) {
             for (int free : new int[] {200, 40, 30, 55, 40, 200, 200}) {
                 check(free);

@@ -46,7 +46,7 @@ class ForeignChangesTest {
     }
 
     @Test
-    void aBackupThatReplacesTheDirectoryHaltsTheNodeAndStaysIntact() throws IOException {
+    void swappingARunningNodesDataDirectoryForACopyHaltsTheNodeAndLeavesTheCopyIntact() throws IOException {
         try (Cluster cluster = Cluster.of(directory, 1)) {
             cluster.start(0).write("saved");
             cluster.stop(0);

@@ -159,7 +159,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void customLogOfAnotherNodeIsRefusedWithItsMessage() {
+    void startFailsWithTheLogsMessageIfACustomLogBelongsToAnotherNode() {
         String message = refused(new Storage() {
             @Override
             public Optional<LogStore> log(LogOwner owner, Path where) {
@@ -170,7 +170,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void customDeviceCanStoreTheFilesElsewhere() {
+    void customDeviceCanStoreTheLogOutsideTheDataDirectory() {
         Path elsewhere = directory.resolve("elsewhere");
         open(new FilesAt(elsewhere)).close();
         assertTrue(Files.exists(elsewhere.resolve("node.id")) && Files.exists(elsewhere.resolve("log")));

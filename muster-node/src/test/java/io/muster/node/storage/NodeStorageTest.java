@@ -124,7 +124,7 @@ class NodeStorageTest {
     }
 
     @Test
-    void anIdentityThatCannotBeReadIsAFailureOfTheDiskAndNotOfTheConfiguration() {
+    void unreadableIdentityFileIsReportedAsAStorageFailure() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
         NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1")), "muster");
         NodeStorage.open(config, initialVoters, List.of(1), NodeEnvironment.REAL, Storage.STANDARD)

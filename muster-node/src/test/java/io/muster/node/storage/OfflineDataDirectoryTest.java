@@ -220,7 +220,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void automaticRepairWaitsUntilAMajorityRuns() {
+    void automaticRepairWaitsUntilAMajorityOfMembersIsRunning() {
         Path data = stoppedNode(true);
         flip(file(data, "log"), FIRST_BATCHES + 100);
         Map<String, Long> before = sums(data);
@@ -238,7 +238,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void automaticRepairCountsVotersButNotLearners() {
+    void automaticRepairDoesNotWaitForAStoppedLearner() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         for (int i = 0; i < 4; i++) {
             cluster.with("muster.role", i < 3 ? "voter" : "learner").start(i);
@@ -258,7 +258,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void nodeWithAnUnreadableIdentityIsReadmitted() {
+    void nodeWithACorruptIdentityFileRejoinsAfterARepair() {
         Path data = stoppedNode(true);
         flip(data.resolve("node.id"), 50);
         assertFound(data, Meaning.HARMLESS, "node.id", 0);
@@ -328,7 +328,7 @@ class OfflineDataDirectoryTest extends WithCluster {
 
     /** This also holds after a failed start has recreated the metadata file. */
     @Test
-    void offlineRepairOfDamagedLogAndMetadataIsRefusedWithARemedy() {
+    void offlineRepairAdvisesWipingTheNodeIfBothLogAndMetadataAreDamaged() {
         Path data = stoppedNode(false);
         corruptLogAndMetadata(data);
         String before = refusedRepair(DataDirectory.at(data));
@@ -356,7 +356,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void customLogIsVerifiedIfItsStorageIsGiven() {
+    void customLogCanBeVerifiedOfflineIfTheCallerSuppliesItsStorageImplementation() {
         cluster = Cluster.of(directory, 1);
         cluster.storage = new SegmentsApart();
         cluster.start(0).write("one");

@@ -99,7 +99,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void runningGroupCannotBeRetired() {
+    void startFailsIfAGroupListedAsRetiredIsStillDeclared() {
         DeploymentRejectedException refused = assertThrows(
                 DeploymentRejectedException.class, () -> start("a", "a").close());
         assertTrue(String.valueOf(refused.getMessage()).contains("muster.groups.retired"), refused::toString);

@@ -46,7 +46,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void droppingAReplicaAdoptsTheHigherTermOfTheLeaderThatRemovedIt() {
+    void nodeThatDropsAReplicaAdoptsTheHigherTermOfTheLeaderThatRemovedIt() {
         fillAndDrop(new EntryId(9, 6));
         assertEquals(new HardState(6, 0, 0), log.restored(SHARD).hardState());
     }

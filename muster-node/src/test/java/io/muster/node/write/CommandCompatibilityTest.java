@@ -75,7 +75,7 @@ class CommandCompatibilityTest {
 
     /** A peer with too many commands lists none, and may have some that this leader lacks. */
     @Test
-    void leaderStillChecksItsOwnSupportForACommandIfAPeerAnnouncesNoCommandList() {
+    void leaderRefusesACommandUnknownToItselfEvenIfAPeerListsNoCommands() {
         node.meets(3, false);
         assertNull(refusal(2));
         assertLacks("n1", 5);
@@ -83,7 +83,7 @@ class CommandCompatibilityTest {
 
     /** Otherwise downgrading one member would disable the command for all others. */
     @Test
-    void commandThatWasAppliedOnceIsNeverRefusedAgain() {
+    void commandTypeThatWasAlreadyAppliedIsAcceptedEvenIfAMemberLacksIt() {
         node.meets(3, false, 1);
         assertLacks("n3", 2);
         handler.applied(2);
@@ -111,7 +111,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void eachCommandOfABulkWriteIsChecked() {
+    void bulkWriteIsRefusedIfAMemberDoesNotKnowOneOfItsCommands() {
         node.meets(3, false, 1);
         assertNull(versions.refusal(ID, bulk(1, 1)));
         assertTrue(versions.refusal(ID, bulk(1, 2)).getMessage().contains("member 'n3'"));

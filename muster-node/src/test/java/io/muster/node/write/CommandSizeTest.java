@@ -43,7 +43,7 @@ class CommandSizeTest extends WithCluster {
     }
 
     @Test
-    void theLargestCommandGoesThroughTheSmallestSegmentsAndComesBackAfterARestart() {
+    void commandsOfTheMaximumSizeFitTheSmallestLogSegmentsAndSurviveARestart() {
         start(3);
         Cluster.Member follower = cluster.others(cluster.leader()).get(0);
         for (int i = 0; i < 20; i++) {
@@ -65,7 +65,7 @@ class CommandSizeTest extends WithCluster {
     }
 
     @Test
-    void aFollowerThatWasAwayGetsTheLargestCommandsFromTheDisk() {
+    void restartedFollowerCatchesUpOnCommandsOfTheMaximumSize() {
         start(3);
         Cluster.Member leader = cluster.leader();
         int away = cluster.indexOf(cluster.others(leader).get(0));

@@ -115,7 +115,7 @@ class WriteRouterTest {
     }
 
     @Test
-    void waitingForAnOverloadedLeaderIsConfigurable() {
+    void writeRefusedByAnOverloadedLeaderWaitsOrFailsAsConfigured() {
         WriteRouter patient = forwarder(1);
         WriteCall waits = call(1);
         patient.arrive(waits, 0);
@@ -157,7 +157,7 @@ class WriteRouterTest {
 
     /** The next leader may apply the entry, so a caller that retried after a definite failure would write twice. */
     @Test
-    void callThatMayBeInTheLogNeverFailsAsDefinite() {
+    void failedWriteThatMayBeInTheLogReportsAnUnknownOutcome() {
         WriteRouter calls = forwarder(1);
         calls.leaderIs(1, true, 0);
         WriteCall here = call(1, false);
