@@ -104,121 +104,135 @@ public final class ConfigKeys {
         }
     }
 
-    /** The definition of the key {@code muster.preset}. */
+    /** The key {@code muster.preset}: the set of defaults for unset keys. */
     public static final Key PRESET = ClusterKeys.PRESET.definition();
 
-    /** The definition of the key {@code muster.node.id}. */
+    /** The key {@code muster.node.id}: stable identity of this node, not an address. */
     public static final Key NODE_ID = ClusterKeys.NODE_ID.definition();
 
-    /** The definition of the key {@code muster.node.host}. */
+    /** The key {@code muster.node.host}: address to bind. */
     public static final Key NODE_HOST = ClusterKeys.NODE_HOST.definition();
 
-    /** The definition of the key {@code muster.node.port}. */
+    /** The key {@code muster.node.port}: cluster port to bind. */
     public static final Key NODE_PORT = ClusterKeys.NODE_PORT.definition();
 
-    /** The definition of the key {@code muster.node.advertise}. */
+    /** The key {@code muster.node.advertise}: address that other nodes connect to. */
     public static final Key NODE_ADVERTISE = ClusterKeys.NODE_ADVERTISE.definition();
 
-    /** The definition of the key {@code muster.node.labels}. */
+    /** The key {@code muster.node.labels}: labels of this node, such as {@code zone-a,gpu}. */
     public static final Key NODE_LABELS = ClusterKeys.NODE_LABELS.definition();
 
-    /** The definition of the key {@code muster.cluster.name}. */
+    /** The key {@code muster.cluster.name}: the name that all nodes of one cluster must share. */
     public static final Key CLUSTER_NAME = ClusterKeys.CLUSTER_NAME.definition();
 
-    /** The definition of the key {@code muster.peers}. */
+    /** The key {@code muster.peers}: initial voters, including this node. */
     public static final Key PEERS = ClusterKeys.PEERS.definition();
 
-    /** The definition of the key {@code muster.discovery.dns}. */
+    /** The key {@code muster.discovery.dns}: DNS name that resolves to the peers. */
     public static final Key DISCOVERY_DNS = ClusterKeys.DISCOVERY_DNS.definition();
 
-    /** The definition of the key {@code muster.discovery.file}. */
+    /** The key {@code muster.discovery.file}: file with one peer {@code host:port} per line, reread periodically. */
     public static final Key DISCOVERY_FILE = ClusterKeys.DISCOVERY_FILE.definition();
 
-    /** The definition of the key {@code muster.discovery.poll-interval}. */
+    /** The key {@code muster.discovery.poll-interval}: time between discovery lookups. */
     public static final Key DISCOVERY_POLL = ClusterKeys.DISCOVERY_POLL_INTERVAL.definition();
 
-    /** The definition of the key {@code muster.bootstrap.expect}. */
+    /** The key {@code muster.bootstrap.expect}: number of initial voters, including this node. */
     public static final Key BOOTSTRAP_EXPECT = ClusterKeys.BOOTSTRAP_EXPECT.definition();
 
-    /** The definition of the key {@code muster.heartbeat-interval}. */
+    /** The key {@code muster.heartbeat-interval}: time between a leader's heartbeats. */
     public static final Key HEARTBEAT_INTERVAL = ClusterKeys.HEARTBEAT_INTERVAL.definition();
 
-    /** The definition of the key {@code muster.election-timeout}. */
+    /** The key {@code muster.election-timeout}: how long a follower waits for the leader before it campaigns. */
     public static final Key ELECTION_TIMEOUT = ClusterKeys.ELECTION_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.election-jitter}. */
+    /** The key {@code muster.election-jitter}: the largest random share by which an election timeout is extended. */
     public static final Key ELECTION_JITTER = ClusterKeys.ELECTION_JITTER.definition();
 
-    /** The definition of the key {@code muster.replication.max-inflight}. */
+    /** The key {@code muster.replication.max-inflight}: maximum appends in flight per follower. */
     public static final Key REPLICATION_INFLIGHT = ClusterKeys.REPLICATION_MAX_INFLIGHT.definition();
 
-    /** The definition of the key {@code muster.replication.max-bytes}. */
+    /** The key {@code muster.replication.max-bytes}: maximum bytes in flight per follower. */
     public static final Key REPLICATION_BYTES = ClusterKeys.REPLICATION_MAX_BYTES.definition();
 
-    /** The definition of the key {@code muster.limits.command-size}. */
+    /** The key {@code muster.limits.command-size}: maximum size of an encoded command. */
     public static final Key COMMAND_SIZE = RuntimeKeys.COMMAND_SIZE.definition();
 
-    /** The definition of the key {@code muster.limits.frame-size}. */
+    /** The key {@code muster.limits.frame-size}: maximum size of a network frame, checked before allocation. */
     public static final Key FRAME_SIZE = RuntimeKeys.FRAME_SIZE.definition();
 
-    /** The definition of the key {@code muster.limits.inflight-bytes}. */
+    /** The key {@code muster.limits.inflight-bytes}: maximum total size of the commands pending on this node. */
     public static final Key INFLIGHT_BYTES = RuntimeKeys.INFLIGHT_BYTES.definition();
 
-    /** The definition of the key {@code muster.limits.queue}. */
+    /** The key {@code muster.limits.queue}: maximum commands pending on this node. */
     public static final Key QUEUE = RuntimeKeys.QUEUE.definition();
 
-    /** The definition of the key {@code muster.limits.when-full}. */
+    /**
+     * The key {@code muster.limits.when-full}: what a blocking call does when this node or the leader is overloaded.
+     */
     public static final Key WHEN_FULL = RuntimeKeys.WHEN_FULL.definition();
 
-    /** The definition of the key {@code muster.limits.groups}. */
+    /** The key {@code muster.limits.groups}: maximum number of groups created at run time. */
     public static final Key GROUPS = RuntimeKeys.GROUPS.definition();
 
-    /** The definition of the key {@code muster.limits.connections}. */
+    /** The key {@code muster.limits.connections}: maximum inbound connections. */
     public static final Key CONNECTIONS = RuntimeKeys.CONNECTIONS.definition();
 
-    /** The definition of the key {@code muster.limits.handshake-timeout}. */
+    /**
+     * The key {@code muster.limits.handshake-timeout}: time in which a new connection must complete the handshake
+     * before it is closed.
+     */
     public static final Key HANDSHAKE_TIMEOUT = RuntimeKeys.HANDSHAKE_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.write.timeout}. */
+    /** The key {@code muster.write.timeout}: default timeout of a write, including forwarding and retries. */
     public static final Key WRITE_TIMEOUT = RuntimeKeys.WRITE_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.read.timeout}. */
+    /** The key {@code muster.read.timeout}: default timeout of a read. */
     public static final Key READ_TIMEOUT = RuntimeKeys.READ_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.read.default}. */
+    /** The key {@code muster.read.default}: default consistency level of reads. */
     public static final Key READ_DEFAULT = RuntimeKeys.READ_DEFAULT.definition();
 
-    /** The definition of the key {@code muster.clock.max-drift}. */
+    /**
+     * The key {@code muster.clock.max-drift}: maximum drift between two members' clocks within 250 ms that {@code
+     * lease} reads tolerate.
+     */
     public static final Key CLOCK_DRIFT = ClusterKeys.CLOCK_MAX_DRIFT.definition();
 
-    /** The definition of the key {@code muster.session.http}. */
+    /** The key {@code muster.session.http}: how REST requests and responses carry the client session. */
     public static final Key SESSION_HTTP = RuntimeKeys.SESSION_HTTP.definition();
 
-    /** The definition of the key {@code muster.session.timeout}. */
+    /**
+     * The key {@code muster.session.timeout}: idle time, in log time, after which a client session and its
+     * deduplication records may expire.
+     */
     public static final Key SESSION_TIMEOUT = RuntimeKeys.SESSION_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.idempotency.window}. */
+    /** The key {@code muster.idempotency.window}: how long the result for an idempotency key is kept, in log time. */
     public static final Key IDEMPOTENCY_WINDOW = RuntimeKeys.IDEMPOTENCY_WINDOW.definition();
 
-    /** The definition of the key {@code muster.idempotency.max}. */
+    /** The key {@code muster.idempotency.max}: maximum idempotency keys kept. */
     public static final Key IDEMPOTENCY_MAX = RuntimeKeys.IDEMPOTENCY_MAX.definition();
 
-    /** The definition of the key {@code muster.health.readiness}. */
+    /** The key {@code muster.health.readiness}: the conditions under which a node reports that it is ready. */
     public static final Key HEALTH_READINESS = RuntimeKeys.HEALTH_READINESS.definition();
 
-    /** The definition of the key {@code muster.health.max-lag}. */
+    /**
+     * The key {@code muster.health.max-lag}: how long the applied state may lag behind the leader before the node is
+     * unready.
+     */
     public static final Key HEALTH_MAX_LAG = RuntimeKeys.HEALTH_MAX_LAG.definition();
 
-    /** The definition of the key {@code muster.health.stuck-after}. */
+    /** The key {@code muster.health.stuck-after}: how long a node thread may make no progress before liveness fails. */
     public static final Key HEALTH_STUCK_AFTER = RuntimeKeys.HEALTH_STUCK_AFTER.definition();
 
-    /** The definition of the key {@code muster.shutdown.timeout}. */
+    /** The key {@code muster.shutdown.timeout}: time limit of a graceful shutdown. */
     public static final Key SHUTDOWN_TIMEOUT = RuntimeKeys.SHUTDOWN_TIMEOUT.definition();
 
-    /** The definition of the key {@code muster.config.unknown}. */
+    /** The key {@code muster.config.unknown}: effect of an unknown {@code muster.*} key. */
     public static final Key CONFIG_UNKNOWN = RuntimeKeys.CONFIG_UNKNOWN.definition();
 
-    /** The definition of the key {@code muster.tls.mode}. */
+    /** The key {@code muster.tls.mode}: whether connections between nodes must, may or do not use TLS. */
     public static final Key TLS_MODE = SecurityKeys.TLS_MODE.definition();
 
     private ConfigKeys() {}
