@@ -21,13 +21,13 @@ public final class Applied {
          */
         SESSION_UNKNOWN(4),
         /**
-         * The command was skipped because its client session no longer stores a result for its sequence number. An
-         * earlier log entry may have applied it.
+         * The command was not applied because its sequence number is too old: its client session has discarded the
+         * results up to that number. An earlier log entry may have applied the command.
          */
         STALE(5),
         /** The command was not applied because its idempotency key was already used for a different command. */
         KEY_CONFLICT(6),
-        /** An entry without a command. */
+        /** The log entry ran no command, as with a no-op or configuration entry. */
         NOTHING(7),
         /** The command was not applied because no version of the application could decode its bytes. */
         REJECTED(8);
@@ -91,7 +91,7 @@ public final class Applied {
         return term;
     }
 
-    /** Returns the kind of result. */
+    /** Returns the outcome of applying the entry, such as whether its command ran, was a duplicate or was rejected. */
     public Kind kind() {
         return kind;
     }

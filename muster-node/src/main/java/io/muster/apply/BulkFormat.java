@@ -58,12 +58,13 @@ public final class BulkFormat {
     }
 
     /**
-     * Decodes the result of a bulk write.
+     * Splits the result of a bulk write, which is one log entry with several commands, into one result per command.
      *
      * @param result the result of the entry
      * @param count the number of submitted commands
      * @return the encoded result of each command
-     * @throws IllegalStateException if the command id was first used for another call
+     * @throws IllegalStateException if the result does not have {@code count} parts, which means that an earlier,
+     *     different write used the same command id
      */
     public static BulkResult<byte[]> results(CommandResult result, int count) {
         List<byte @Nullable []> parts;

@@ -69,8 +69,8 @@ final class EntryContext implements ApplyContext {
     }
 
     /**
-     * Returns a deterministic version 7 UUID (RFC 9562): 48 bits of log time, a counter, and a hash of the group, index
-     * and counter.
+     * Returns a version 7 UUID (RFC 9562) that is the same on every replica. It consists of the 48-bit leader timestamp
+     * from the log, a per-entry counter, and a hash of the group, log index and counter.
      */
     @Override
     public UUID nextUuid() {

@@ -69,7 +69,7 @@ public final class Envelope {
      * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
-        /** Checks that {@code windowMillis} and {@code max} are positive. */
+        /** Checks that the idempotency key's retention time and the maximum number of retained keys are positive. */
         public Key {
             if (windowMillis < 1 || max < 1) {
                 throw new IllegalArgumentException("idempotency key with window " + windowMillis + " ms and at most "
@@ -151,15 +151,17 @@ public final class Envelope {
     }
 
     /**
-     * Creates the envelope that opens or renews a session. Repeating it is harmless.
+     * Creates the payload of a log entry that opens or renews a client session. Proposing it more than once is
+     * harmless.
      *
-     * <p>An evicted session is never reopened, however late a duplicate of this envelope arrives, because a duplicate
-     * command would then be applied again. To ensure this, replicas refuse a new session unless its {@code chosenAt}
-     * exceeds that of every evicted session. A client that gets {@link Applied.Kind#SESSION_UNKNOWN} therefore retries
-     * with another session id and a newer index, preferably the index of that result.
+     * <p>An evicted session must never be reopened by a late duplicate of this request, or its commands could be
+     * applied twice. Replicas therefore refuse a new session unless its {@code chosenAt} exceeds that of every evicted
+     * session. A refused client gets {@link Applied.Kind#SESSION_UNKNOWN}. It then retries with another session id and
+     * a newer {@code chosenAt}, preferably the log index of the refusal.
      *
      * @param session the positive session id, which the client chose at random
-     * @param timeoutMillis the idle time after which it may expire, in log time
+     * @param timeoutMillis the idle time after which the session may expire, measured by the leader timestamps in the
+     *     log
      * @param chosenAt an index that the client knew to be committed when it chose the id, or 0; the same for all
      *     retries
      * @return an envelope that has no timestamp yet
@@ -189,8 +191,8 @@ public final class Envelope {
     }
 
     /**
-     * Returns a copy of a COMMAND envelope with a new command id and no timestamp. It must be certain that the command
-     * was not applied under its old id.
+     * Returns a copy of a COMMAND envelope with a new command id and {@code ackBelow}, and no timestamp. The caller
+     * must be certain that the command was not applied under its old id, or it could be applied twice.
      */
     public static byte[] rebound(byte[] envelope, CommandId id, long ackBelow) {
         byte[] copy = envelope.clone();
@@ -219,7 +221,7 @@ public final class Envelope {
     }
 
     /**
-     * Returns the id of the call in a COMMAND envelope.
+     * Returns the command id (session and sequence number) stored in a COMMAND envelope.
      *
      * @throws MalformedEnvelopeException if the envelope is invalid
      */

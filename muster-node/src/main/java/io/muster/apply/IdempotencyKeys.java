@@ -31,13 +31,16 @@ final class IdempotencyKeys {
 
     /** The result of looking up a key. */
     sealed interface Known {
-        /** The key was never used or has expired. */
+        /** The lookup result for an idempotency key that was never used or has expired. */
         record Unused() implements Known {}
 
-        /** The key was used for the same command. */
+        /**
+         * The lookup result for an idempotency key that was already used with the same command. It holds that command's
+         * stored result.
+         */
         record Same(Stored stored) implements Known {}
 
-        /** The key was used for a different command. */
+        /** The lookup result for an idempotency key that was already used with a different command. */
         record Other() implements Known {}
     }
 
@@ -63,7 +66,10 @@ final class IdempotencyKeys {
         return bytes;
     }
 
-    /** Returns a collision-resistant hash, which distinguishes two commands with one key. */
+    /**
+     * Returns the first 16 bytes of a command's SHA-256 hash. The hash reveals when an idempotency key is reused for a
+     * different command.
+     */
     static byte[] hash(byte[] command) {
         try {
             return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(command), 16);
@@ -127,7 +133,10 @@ final class IdempotencyKeys {
         bytes -= oldest.bytes();
     }
 
-    /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
+    /**
+     * Copies the table of idempotency keys and returns a function that serializes the copy into a snapshot. The
+     * function may run on another thread while the table changes.
+     */
     Consumer<Packer> freeze() {
         Results<KeyEntry> now = order.copy();
         return out -> {

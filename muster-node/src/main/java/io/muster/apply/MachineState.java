@@ -29,8 +29,8 @@ sealed interface MachineState {
     void load(InputStream in);
 
     /**
-     * Returns a hash of the state machine's fields that is equal for equal states. Returns 0 if snapshots are not taken
-     * automatically from those fields.
+     * Returns a hash of the state machine's fields, which is the same for equal states. Returns 0 if the state machine
+     * has its own {@code save} method or cannot be saved.
      */
     default long digest() {
         return 0;
@@ -144,8 +144,9 @@ sealed interface MachineState {
     /** The strategy that calls the state machine's own {@code save} and {@code load} methods. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
         /**
-         * Creates the strategy after a trial in which the state machine saves and loads its empty state. The trial
-         * reveals most mistakes in those methods before there is data to lose.
+         * Returns the snapshot strategy that uses the state machine's own {@code save} and {@code load} methods, after
+         * testing them on its initial state. The test reveals most mistakes in those methods before there is data to
+         * lose.
          */
         static ByParts verified(StateMachine<?, ?> machine, Parts parts) {
             ByParts strategy = new ByParts(machine, parts);

@@ -58,8 +58,8 @@ public final class ReplicatedState {
     /**
      * Creates the empty state of a group, with the default limits on stored sessions, results and idempotency keys.
      *
-     * @param group the group name. If a deleted group may have had the same name, it ends in {@link #SUFFIX} and a
-     *     number, so that this group generates different UUIDs and rejects the old group's snapshots
+     * @param group the group name. A name that a deleted group may have used must be followed by {@link #SUFFIX} and a
+     *     number. The new group then generates different UUIDs and rejects the deleted group's snapshots
      */
     public ReplicatedState(String group, CommandHandler handler) {
         this(group, handler, ApplyLimits.DEFAULT);
@@ -112,8 +112,9 @@ public final class ReplicatedState {
     }
 
     /**
-     * Writes the state. Nothing may be applied meanwhile, so prefer {@link #freeze}. Equal states give equal bytes if
-     * the handler guarantees that. A failure leaves the state unchanged.
+     * Writes a snapshot of the group's state to a stream. No entry may be applied during this call; {@link #freeze}
+     * avoids that pause. Equal states give equal bytes if the application's state is saved deterministically. A failure
+     * leaves the state unchanged.
      *
      * @param out the destination, which is not closed
      * @throws IOException if writing to the stream fails
@@ -124,10 +125,11 @@ public final class ReplicatedState {
     }
 
     /**
-     * Captures the state, so that another thread can write it while entries are applied. The time grows with the stored
-     * sessions, results and keys, but not with the application's state.
+     * Captures the group's current state, so that another thread can write it to a snapshot while further entries are
+     * applied. The cost of this call grows with the number of stored sessions, results and idempotency keys, but not
+     * with the application's state.
      *
-     * @return a writer of the captured state, or null if the handler does not support capturing
+     * @return a writer of the captured state, or null if the application's state cannot be captured
      */
     public @Nullable StateWriter freeze() {
         StateWriter frozen = handler.freeze();
@@ -285,7 +287,10 @@ public final class ReplicatedState {
         }
     }
 
-    /** Applies the commands of a bulk write. They share one context, so that their random numbers and UUIDs differ. */
+    /**
+     * Applies the commands of a bulk write in order, and returns their results encoded as one array. All commands use
+     * the same context, because separate contexts for one log entry would repeat the same random numbers and UUIDs.
+     */
     private byte[] runAll(Envelope.Command bulk, EntryContext context) {
         List<byte @Nullable []> results = new ArrayList<>();
         for (byte[] command : bulk.commands()) {
@@ -305,7 +310,10 @@ public final class ReplicatedState {
         return appliedBulk;
     }
 
-    /** Advances the log time to an entry's timestamp. It never decreases, even if a new leader's clock is behind. */
+    /**
+     * Advances the group's replicated clock to the leader's timestamp in an entry. An earlier timestamp is ignored, so
+     * time never goes back, even if a new leader's clock is behind.
+     */
     private void advance(long millis) {
         logMillis = Math.max(logMillis, millis);
     }
@@ -342,14 +350,14 @@ public final class ReplicatedState {
         return sessions.size();
     }
 
-    /** Returns the number of duplicate commands that got a stored result. */
+    /** Returns how many retried commands were answered with a stored result instead of being applied again. */
     public long duplicates() {
         return duplicates;
     }
 
     /**
-     * Returns a hash of the last entry's result, or 0 if the entry ran no command. Duplicates give 0 because another
-     * application version may have computed their stored result.
+     * Returns a hash of the result of the last applied entry, or 0 if that entry ran no command. A duplicate command
+     * also gives 0, because its stored result may come from another version of the application.
      */
     public long resultHash() {
         return ran ? resultHash : 0;

@@ -34,7 +34,10 @@ final class Results<T> {
         return size == 0 ? null : results[first];
     }
 
-    /** Returns the lowest key. The buffer must not be empty. */
+    /**
+     * Returns the lowest key, such as a command's sequence number, under which this ring buffer holds a value. The
+     * buffer must not be empty.
+     */
     long firstNumber() {
         if (size == 0) {
             throw new IllegalStateException("no result is kept");
@@ -100,7 +103,7 @@ final class Results<T> {
         return dropped;
     }
 
-    /** Returns a shallow copy. */
+    /** Returns an independent copy of this ring buffer. The stored values themselves are shared. */
     Results<T> copy() {
         Results<T> copy = new Results<>();
         copy.numbers = numbers.clone();
@@ -120,7 +123,10 @@ final class Results<T> {
         }
     }
 
-    /** Receives each stored value. */
+    /**
+     * A callback that receives each value in this ring buffer with its key, such as a command result with its sequence
+     * number.
+     */
     interface Visitor<T> {
         void visit(long number, T result);
     }

@@ -26,7 +26,10 @@ final class Sessions {
         private final long id;
         private final long chosenAt;
         private final Results<Stored> results;
-        /** The lowest sequence number that may have a stored result. Lower ones were acknowledged or evicted. */
+        /**
+         * The lowest command sequence number for which this session may still store a result. Results below it were
+         * discarded because the client acknowledged them or a limit was exceeded.
+         */
         private long floor = 1;
 
         private long timeout;
@@ -86,9 +89,9 @@ final class Sessions {
             Comparator.<Session>comparingLong(s -> s.queuedAt).thenComparingLong(s -> s.id));
     private long bytes;
     /**
-     * The lowest {@code chosenAt} with which a session may be opened. {@code chosenAt} is the commit index that the
-     * client knew when it chose the session id. This bound exceeds that of every evicted session, so a delayed
-     * duplicate request cannot reopen one.
+     * The lowest commit index that a request to open a new session may carry. Each request carries the commit index
+     * that the client knew when it chose the session id. Evicting a session raises this bound above that session's
+     * index, so a delayed duplicate request cannot reopen it.
      */
     private long chosenAtMin;
     /** The session of the previous command, cached because consecutive commands usually share a session. */
@@ -107,9 +110,11 @@ final class Sessions {
     }
 
     /**
-     * Opens or renews a client session, and returns whether it is now open. The command carries the commit index at
-     * which the client chose the session id. A new session is refused if that index is so old that the session may
-     * already have been evicted, or if it is not below {@code index}, the command's own log index.
+     * Opens or renews a client session, and returns whether it is now open.
+     *
+     * <p>The request carries the commit index that the client knew when it chose the session id. A new session is
+     * refused if that index is too old, because the request could be a duplicate for an evicted session. It is also
+     * refused if that index is impossible: not below {@code index}, the request's own log index.
      */
     boolean open(Envelope.Open command, long index, long now) {
         long timeoutMillis = command.timeoutMillis();
@@ -226,7 +231,10 @@ final class Sessions {
         byExpiry.add(session);
     }
 
-    /** Removes a session that has already left the expiry queue. */
+    /**
+     * Evicts a client session with its stored results, and prevents a delayed request from reopening it. The caller
+     * must already have removed the session from the expiry queue.
+     */
     private void end(Session session) {
         open.remove(session.id);
         lastActive = null;
@@ -234,7 +242,10 @@ final class Sessions {
         chosenAtMin = Math.max(chosenAtMin, session.chosenAt + 1);
     }
 
-    /** Returns a writer for a point-in-time copy of this table, which another thread may run. */
+    /**
+     * Copies the session table and returns a function that serializes the copy into a snapshot. The function may run on
+     * another thread while the table changes.
+     */
     Consumer<Packer> freeze() {
         long chosenAt = chosenAtMin;
         List<Session> copies = new ArrayList<>(open.size());

@@ -103,7 +103,11 @@ final class StateFormat {
             }
         }
 
-        /** Reads a section, and returns whether the optional empty section named {@code marker} followed it. */
+        /**
+         * Passes the snapshot section called {@code name} to {@code content}. Returns true if the next section is
+         * called {@code marker}, and then consumes that too. A marker is an empty section whose presence serves as a
+         * flag.
+         */
         boolean sectionThenMarker(String name, Consumer<Unpacker> content, String marker) throws IOException {
             section(name, content.andThen(rest -> next = rest.string()));
             boolean marked = marker.equals(next);

@@ -12,7 +12,10 @@ final class TypeArguments {
 
     private TypeArguments() {}
 
-    /** Returns the type arguments that {@code type} passes to {@code wanted}; empty if any is unresolved. */
+    /**
+     * Returns the type arguments with which {@code type} implements the generic interface {@code wanted}, or an empty
+     * array if any of them cannot be resolved.
+     */
     static Type[] of(Class<?> type, Class<?> wanted) {
         return search(type, wanted, new HashMap<>());
     }

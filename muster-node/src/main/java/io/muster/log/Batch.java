@@ -75,10 +75,10 @@ record Batch(
     }
 
     /**
-     * Reads and validates a header, but not its payload.
+     * Reads and validates the batch header at index {@code at} of the buffer. The batch's payload is not checked.
      *
      * @param offset the position of the header in the file
-     * @return null if there is no valid header of this segment for this offset
+     * @return the header, or null if it is damaged or was written for another segment or file offset
      */
     static @Nullable Batch read(ByteBuffer source, int at, SegmentHeader segment, long offset) {
         if (source.getInt(at) != MAGIC

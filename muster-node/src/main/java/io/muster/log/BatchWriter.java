@@ -92,7 +92,10 @@ final class BatchWriter {
         records = 0;
     }
 
-    /** Returns the buffer, positioned for the next record. The caller has checked that the record fits. */
+    /**
+     * Reserves space for one log record and returns the write buffer, positioned where the caller must encode it. The
+     * caller must have checked that the record fits into the segment.
+     */
     ByteBuffer record(int recordBytes) {
         if (!joins(recordBytes)) {
             open(0);
@@ -187,7 +190,10 @@ final class BatchWriter {
         return image.position();
     }
 
-    /** Returns the file offset after all records so far. */
+    /**
+     * Returns the offset in the segment file at which the records added so far end, including those still buffered,
+     * rounded up to a block boundary.
+     */
     int endOffset() {
         return imageOffset + segment.align(image.position());
     }

@@ -39,7 +39,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
             return first;
         }
 
-        /** Returns the last complete checkpoint. */
+        /** Returns the newest complete checkpoint found in the segment so far, or null if there is none. */
         @Nullable
         Checkpoint newest() {
             return newest;

@@ -75,11 +75,14 @@ public final class FileDevice implements LogDevice {
     }
 
     /**
-     * Switches this device from startup to normal operation. If the process runs out of file descriptors, opening a
-     * file now waits instead of failing.
+     * Returns a task that detects whether another program has deleted, moved or replaced the node's files. Call this
+     * method once the log is open.
      *
-     * @return a check, to be run periodically by one thread. It throws {@link LogFailedException} if another program
-     *     has deleted, moved or replaced a file in use; the device then rejects all access by name.
+     * <p>The call also changes how files are opened: if the process has no free file descriptor, opening is retried
+     * instead of failing at once.
+     *
+     * @return the task, which one thread must run periodically. If it finds such a file, it throws {@link
+     *     LogFailedException}, and this device then rejects every operation that takes a file name
      */
     public Runnable supervise() {
         openTimeout = OPEN_TIMEOUT;
@@ -125,7 +128,10 @@ public final class FileDevice implements LogDevice {
         }
     }
 
-    /** Creates directories and syncs each new name, because a power loss could otherwise remove all their files. */
+    /**
+     * Creates a directory and any missing ancestors, and fsyncs the parent of each. Without the fsync, a power loss
+     * could remove a new directory with all its files.
+     */
     private static void make(Path path, FileAttribute<?>... mode) throws IOException {
         Path parent = path.getParent();
         if (parent != null && !Files.isDirectory(path)) {

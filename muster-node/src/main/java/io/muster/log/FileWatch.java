@@ -69,8 +69,9 @@ final class FileWatch {
     }
 
     /**
-     * Checks all open files and the next batch of the other watched files. Returns a description of a file that was
-     * deleted, moved or replaced, or null.
+     * Checks whether another program has deleted, moved or replaced a watched file, and returns a description of the
+     * problem, or null if none has been found. Each call checks all open files, but only a limited number of the
+     * others, in rotation.
      */
     @Nullable
     String check() {

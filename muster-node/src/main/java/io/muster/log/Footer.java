@@ -73,7 +73,10 @@ final class Footer {
         footer.putInt(4, RecordFormat.crc(footer, CRC_FROM, footer.limit() - CRC_FROM));
     }
 
-    /** Returns whether the bytes start like a footer of this segment. The checksum is not verified. */
+    /**
+     * Returns whether the buffer holds the start of this segment's footer at index {@code at}, judging by the magic
+     * number and the fields that identify the segment. The checksum is not verified.
+     */
     static boolean begins(ByteBuffer source, int at, SegmentHeader segment) {
         return source.getInt(at) == MAGIC
                 && source.getLong(at + 8) == segment.salt()
@@ -115,8 +118,8 @@ final class Footer {
     }
 
     /**
-     * Returns whether the footer's header, entry positions and records fill exactly its length, so that iterating over
-     * them stays in bounds.
+     * Returns whether a footer is well formed: the sizes of its header, entry positions and records add up to exactly
+     * the buffer's limit. Iterating over such a footer cannot go out of bounds.
      */
     private static boolean complete(ByteBuffer bytes) {
         long at = HEADER + (long) bytes.getInt(44) * STRETCH;
@@ -128,7 +131,10 @@ final class Footer {
         return at == bytes.limit();
     }
 
-    /** Returns whether every entry in the segment is at or below the index that the function gives for its group. */
+    /**
+     * Returns whether no entry in this segment exceeds its group's index limit. {@code lastOfGroup} maps a group id to
+     * that limit, which is inclusive.
+     */
     boolean endsWithin(IntToLongFunction lastOfGroup) {
         for (int at = HEADER; at < HEADER + stretches * STRETCH; at += STRETCH) {
             long last = bytes.getLong(at + 8) + bytes.getInt(at + 4) - 1;
@@ -167,7 +173,10 @@ final class Footer {
         }
     }
 
-    /** Returns whether this footer equals the one that was computed from its segment. */
+    /**
+     * Returns whether this stored footer has the same bytes as {@code draft}, a footer recomputed from the segment's
+     * records. Returns false if {@code draft} is null.
+     */
     boolean matches(@Nullable ByteBuffer draft) {
         return bytes.equals(draft);
     }

@@ -34,9 +34,9 @@ final class FooterBuilder {
     }
 
     /**
-     * Adds the records of a batch.
+     * Adds the entry positions, configurations and hard states in a batch of log records to the footer.
      *
-     * @return the offset of the first damaged record in the payload, or -1
+     * @return the offset of the first damaged record in the payload, or -1 if all records are intact
      */
     int add(int batchOffset, ByteBuffer payload) {
         int at = 0;

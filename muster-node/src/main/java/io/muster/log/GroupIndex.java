@@ -21,7 +21,10 @@ final class GroupIndex {
     private int count;
     private boolean mustIndexNext = true;
 
-    /** Packs the position of a record in a segment into one number. */
+    /**
+     * Packs a log record's position into one long: the file offset of its batch in the upper half, and the record's
+     * offset within that batch in the lower half.
+     */
     static long place(int batchOffset, int recordOffset) {
         return (long) batchOffset << 32 | recordOffset;
     }
@@ -66,7 +69,10 @@ final class GroupIndex {
         return segments[last] != segment || far(index - indexes[last], fileOffset(place) - fileOffset(places[last]));
     }
 
-    /** Returns whether an entry is so far from the last indexed entry that its position must be indexed too. */
+    /**
+     * Returns whether this sparse index must store a log entry's file position, given the distance in entries and bytes
+     * from the last position that it stored.
+     */
     static boolean far(long entries, long bytes) {
         return entries >= ENTRIES_BETWEEN || bytes >= BYTES_BETWEEN;
     }
@@ -110,15 +116,18 @@ final class GroupIndex {
         mustIndexNext |= empty;
     }
 
-    /** Returns the array slot of the last indexed entry at or before the given log index. */
+    /**
+     * Returns the slot of this sparse index from which to scan for a log entry: the last slot whose log index is at
+     * most {@code index}, or -1 if there is none.
+     */
     int pointOf(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);
         return found >= 0 ? found : -found - 2;
     }
 
     /**
-     * Returns the log index stored in the slot after {@code point} of this sparse index, or {@code Long.MAX_VALUE} if
-     * {@code point} is the last slot.
+     * Returns the exclusive end of the range of log indexes that slot {@code point} of this sparse index covers. That
+     * is the first log index of the next slot, or {@code Long.MAX_VALUE} for the last slot.
      */
     long endOf(int point) {
         return point + 1 < count ? indexes[point + 1] : Long.MAX_VALUE;

@@ -21,7 +21,7 @@ public final class GroupState {
     private final List<Entry> configs = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
 
-    /** Creates the state of an empty group. */
+    /** Creates the state of a new Raft group, with no term, vote or log entries. */
     public GroupState() {}
 
     /**
@@ -79,7 +79,7 @@ public final class GroupState {
         terms.add(index, term);
     }
 
-    /** Records that the last appended entry is a configuration. */
+    /** Adds the entry that was just appended to the group's list of configuration (membership) entries. */
     void configured(Entry config) {
         configs.add(config);
     }
@@ -123,9 +123,9 @@ public final class GroupState {
     }
 
     /**
-     * Adds consecutive entries of one term that recovery has read before the newest checkpoint. Later entries replace
-     * earlier ones at the same index. Entries that do not continue the log are ignored, because they were later
-     * truncated or compacted.
+     * Adds {@code count} consecutive entries of one term during recovery. It is used for entries written before the
+     * newest checkpoint. They replace any entries already recovered from that index on. Entries that do not continue
+     * the log are ignored, because they were later truncated or compacted.
      *
      * @return the index of the first added entry, or 0 if all were ignored
      */
@@ -160,10 +160,11 @@ public final class GroupState {
     }
 
     /**
-     * Moves the start of the log to just after the given entry.
+     * Compacts the group's log so that it starts just after {@code base}.
      *
      * @param base last entry that a snapshot covers
-     * @return true if the later entries were kept; false if the log is now empty
+     * @return true if the log contained {@code base}, so the later entries were kept; false if all entries were
+     *     discarded
      */
     public boolean startAt(EntryId base) {
         boolean same = terms.holds(base);

@@ -39,8 +39,9 @@ final class Groups {
         }
 
         /**
-         * During recovery, adds consecutive entries that precede the newest checkpoint in the log, and records their
-         * file position. Returns false if all were ignored because they were later truncated or compacted.
+         * Adds {@code count} consecutive entries, starting at index {@code entry}, to this group and records their file
+         * position. Recovery calls this for entries written before the newest checkpoint. Returns false if none was
+         * added because all had since been truncated or compacted.
          */
         boolean found(long entry, int count, long term, int segment, long place) {
             long last = state.terms().lastIndex();
@@ -115,8 +116,9 @@ final class Groups {
     }
 
     /**
-     * Truncates each recovered group to its last entry according to the checkpoint. Returns a description of the first
-     * group with missing entries, or an empty string.
+     * Checks the recovered entries of each group against the last entry that the checkpoint records for it, and
+     * discards any later ones. Returns an error message for the first group that lacks entries, or an empty string if
+     * none does.
      */
     String lacking(List<ByteBuffer> checkpoint) {
         StringBuilder text = new StringBuilder();

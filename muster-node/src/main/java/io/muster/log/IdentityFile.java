@@ -117,8 +117,9 @@ public final class IdentityFile {
     }
 
     /**
-     * Atomically gives a directory whose log was removed a new identity, for the same node and cluster. The record of
-     * earlier clusters is discarded.
+     * Atomically replaces the identity file after the log has been deleted. The node id and current cluster id are
+     * kept, and the random ids of the directory and the log are generated anew. The list of former cluster ids is
+     * discarded.
      */
     public static void renew(LogDevice device, LogIdentity old, RandomGenerator random, InstantSource clock) {
         LogOwner owner =
@@ -279,8 +280,9 @@ public final class IdentityFile {
     }
 
     /**
-     * Returns the remedy for a directory that belongs to another node. The cause may be a new container, because the
-     * node id defaults to the host name.
+     * Returns the advice for the error message about a data directory that belongs to another node or cluster. If the
+     * node ids differ, it suggests setting the old id, because the id defaults to the host name, which may change with
+     * a new container.
      */
     private static String advice(LogOwner found, LogOwner wanted) {
         String other = "use another directory";
@@ -308,7 +310,8 @@ public final class IdentityFile {
     }
 
     /**
-     * Durably records in both copies of the identity that forced recovery has moved the data to a new cluster.
+     * Durably records the new cluster id assigned by a forced recovery, which restarts a cluster that has lost its
+     * majority. Both copies of the identity in the file are updated.
      *
      * @throws UncheckedIOException on an I/O error, after which the outcome is unknown
      */
@@ -333,8 +336,9 @@ public final class IdentityFile {
     }
 
     /**
-     * Rewrites and fsyncs the current copy if it records a forced recovery. The process that wrote it may have died
-     * before its fsync, so a power loss could still restore the old cluster id or leave both copies torn.
+     * Rewrites and fsyncs the identity that was just read, if it records a change of the cluster id. The process that
+     * wrote the change may have died before its fsync. A power loss could then restore the old cluster id, or leave
+     * both of the file's copies of the identity partly written.
      */
     private void confirmSuccessor() {
         if (identity.successor() != null) {

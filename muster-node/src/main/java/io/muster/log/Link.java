@@ -32,9 +32,9 @@ record Link(
     }
 
     /**
-     * Returns this record adapted for a copy of its segment, which recovery makes after a crash. The result refers to
-     * the same previous segment. {@code seq} is the copy's segment number, and {@code carried} is the number of copied
-     * records.
+     * Returns the LINK record for the copy of this segment that recovery makes after a crash. A LINK record names a
+     * segment's predecessor, and the copy keeps the same predecessor. {@code seq} is the copy's segment number, and
+     * {@code carried} is the number of log records copied.
      */
     Link copiedTo(long seq, int carried) {
         return new Link(

@@ -26,7 +26,10 @@ public final class LogCheck {
         HARMLESS,
         /** Durable data is damaged or missing. */
         LOST,
-        /** A file belongs to another node or a newer version, or cannot be read. */
+        /**
+         * The node cannot start because a file belongs to another node, was written by a newer version, or cannot be
+         * read.
+         */
         BLOCKED
     }
 
@@ -50,7 +53,9 @@ public final class LogCheck {
     private @Nullable LogIdentity identity;
     private @Nullable UUID cluster;
 
-    /** Creates a check of a data directory, which the caller must have locked. */
+    /**
+     * Creates a checker for the identity file and log in a data directory. The caller must hold the directory's lock.
+     */
     public LogCheck(LogDevice device) {
         this.device = device;
     }

@@ -9,9 +9,9 @@ public final class LogDamagedException extends RuntimeException {
 
     /** The file name, relative to the data directory. */
     private final String file;
-    /** The offset in the file. */
+    /** The byte offset in the log file at which data is damaged or missing. */
     private final long offset;
-    /** The number of the expected batch. */
+    /** The sequence number of the log batch that was expected at the damaged position, or 0 if unknown. */
     private final long expectedBatch;
     /** A description of the damage. */
     private final String what;
@@ -45,7 +45,7 @@ public final class LogDamagedException extends RuntimeException {
         return offset;
     }
 
-    /** {@return the number of the expected batch, or 0 if unknown} */
+    /** {@return the sequence number of the log batch that was expected at the damaged position, or 0 if unknown} */
     public long expectedBatch() {
         return expectedBatch;
     }

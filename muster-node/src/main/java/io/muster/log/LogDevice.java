@@ -94,8 +94,8 @@ public interface LogDevice {
     void forceDirectory(String directory);
 
     /**
-     * Returns whether a file exists. A device whose files survive a power failure must also answer for directories,
-     * because an empty directory may still need an fsync.
+     * Returns whether a file or directory exists. A persistent device must report directories, even empty ones, because
+     * they may still need an fsync. Other devices need only report files.
      *
      * @param name name of the file or directory
      * @return true if it exists

@@ -12,9 +12,9 @@ public final class LogFailedException extends RuntimeException {
 
     /** The file name, relative to the data directory. */
     private final String file;
-    /** The offset in the file. */
+    /** The byte offset in {@code file} at which the failure occurred. */
     private final long offset;
-    /** Whether the only problem is a full disk. */
+    /** Whether the log failed only because the disk is full. */
     private final boolean full;
 
     /**

@@ -28,28 +28,40 @@ public record LogIdentity(
         long cleanBatchSeq,
         @Nullable Successor successor) {
     /**
-     * The new cluster that forced recovery created from this node's data after the old cluster lost its majority. The
-     * other files keep the original cluster id, so a single write switches clusters.
+     * The new cluster that this node's data belongs to after a forced recovery, which restarts a cluster that has lost
+     * its majority. Only the identity file stores the new cluster id, so that one write switches the node to it.
      *
-     * @param complete whether the log has been updated too; until then the node must not start
+     * @param complete whether the recovery has finished updating the log; until then the node must not start
      * @param givenUp the ids of the clusters that the data belonged to before, oldest first
      */
     public record Successor(UUID clusterId, long madeAtMillis, boolean complete, List<UUID> givenUp) {
-        /** The maximum number of former cluster ids that are stored. */
+        /**
+         * The maximum number of former cluster ids that the identity file keeps. The cluster id changes with each
+         * forced recovery from a lost majority.
+         */
         static final int GIVEN_UP_MAX = 64;
 
-        /** Creates a record with an unmodifiable copy of the former cluster ids. */
+        /**
+         * Makes an unmodifiable copy of {@code givenUp}, the ids of the clusters that this node's data belonged to
+         * before.
+         */
         public Successor {
             givenUp = List.copyOf(givenUp);
         }
 
-        /** Returns a copy that marks the forced recovery as complete. */
+        /**
+         * Returns a copy of this record that marks the node's move to the new cluster as complete, which allows the
+         * node to start.
+         */
         public Successor completed() {
             return new Successor(clusterId, madeAtMillis, true, givenUp);
         }
     }
 
-    /** Returns the record of a forced recovery into a new cluster, marked as incomplete. */
+    /**
+     * Returns a record that moves this node's data to the given new cluster, after the old cluster has lost its
+     * majority. The record lists the former cluster ids and is not yet marked as complete.
+     */
     public Successor succeededBy(UUID cluster, long nowMillis) {
         List<UUID> givenUp = new ArrayList<>(successor == null ? List.of() : successor.givenUp);
         if (successor == null || successor.complete) {
@@ -61,7 +73,10 @@ public record LogIdentity(
         return new Successor(cluster, nowMillis, false, givenUp);
     }
 
-    /** Returns the current cluster id: that of the last completed forced recovery, or else the original one. */
+    /**
+     * Returns the current cluster id. It is the original id unless a completed forced recovery, which restarts a
+     * cluster that has lost its majority, has assigned a new one.
+     */
     public UUID clusterId() {
         if (successor == null) {
             return owner.clusterId();

@@ -64,10 +64,10 @@ final class LogRecovery {
     }
 
     /**
-     * The valid part of the newest segment.
+     * The end of the log, as found by scanning the newest segment up to its last valid batch.
      *
-     * @param scan positioned after its last valid batch
-     * @param opening the checkpoint that it begins with
+     * @param scan the scan of the segment, positioned after that batch
+     * @param opening the checkpoint (the saved states of all groups) at the start of the segment
      * @param newest the last complete checkpoint in the segment
      * @param records the number of records after the opening checkpoint
      */
@@ -176,8 +176,8 @@ final class LogRecovery {
     }
 
     /**
-     * Finds the end of the log. It lies in the newest segment whose opening LINK and CHECKPOINT records are both
-     * intact.
+     * Finds the last valid batch of the log. It lies in the newest segment that has an intact beginning: the reference
+     * to the previous segment, and the checkpoint with the states of all groups.
      */
     private End endOf(List<Segment> found, Window window) {
         for (int i = found.size() - 1; i >= 0; i--) {
@@ -239,9 +239,9 @@ final class LogRecovery {
     }
 
     /**
-     * Checks that the scan of the newest segment stopped at the end of the log or at a torn write. Throws {@link
-     * LogDamagedException} if the first unreadable batch had been fsynced, according to another batch header or the
-     * record of the last clean shutdown.
+     * Throws {@link LogDamagedException} if the scan of the newest segment stopped before a batch that is known to have
+     * been fsynced. Such a batch is damaged, not merely torn by a crash. The highest fsynced batch number is taken from
+     * the intact batch headers and from the record of the last clean shutdown.
      */
     private void requireNoDurableBatchMissing(Segment segment, SegmentScan scan, List<Segment> found, Window window) {
         long proven = Math.max(identity.cleanBatchSeq(), scan.highestDurableSeq());
@@ -288,7 +288,8 @@ final class LogRecovery {
      *
      * @param finished collects the segments before the newest one
      * @param damagedFooters collects the segments with a damaged footer, unless footers are trusted
-     * @param trustFooters whether a footer may replace reading its segment; if false, it must match the segment
+     * @param trustFooters true to skip reading a segment whose footer summarizes it; false to read every segment and
+     *     check its footer against it
      */
     private record Pass(List<Sealer.Finished> finished, List<Segment> damagedFooters, boolean trustFooters) {}
 
@@ -353,7 +354,10 @@ final class LogRecovery {
         }
     }
 
-    /** Reads a segment, and checks that its footer matches its content. */
+    /**
+     * Replays all batches of a finished segment, and throws if the segment's footer, which summarizes them, disagrees.
+     * A footer that is merely damaged is recorded in {@code pass}.
+     */
     private void verify(ChainLink at, Link next, Pass pass, Replay replay, Window window) {
         Segment segment = at.segment();
         FooterBuilder draft = new FooterBuilder(segment.header());
@@ -372,7 +376,10 @@ final class LogRecovery {
         }
     }
 
-    /** Receives each batch; the payload is valid until the next call. */
+    /**
+     * A callback that receives each batch of log records read from a segment. The payload buffer is valid only until
+     * the next call.
+     */
     private interface Batches {
         void batch(Batch batch, int offset, ByteBuffer payload);
     }

@@ -124,15 +124,16 @@ public interface LogStore extends AutoCloseable {
     void prepare();
 
     /**
-     * Returns the counters since the log was opened, which never decrease. May be called from any thread.
+     * Returns the log's activity counters, such as the number of bytes written since it was opened. The counters never
+     * decrease. May be called from any thread.
      *
-     * @return a consistent snapshot
+     * @return a consistent copy of the counters
      */
     LogStats stats();
 
     /**
-     * Closes the log cleanly: fsyncs everything, records that it is durable, and notes in the identity file that the
-     * next start may continue in place. After a failure it only releases the files. Further calls have no effect.
+     * Fsyncs and closes the log, and records the clean shutdown, so that the next start can keep appending to the same
+     * segment file. If the log has failed, this only closes its files. Further calls have no effect.
      */
     @Override
     void close();

@@ -15,7 +15,7 @@ final class LogWalk {
     private static final int LINK_AHEAD = 16 << 10;
     private static final int READ_AHEAD = 1 << 20;
 
-    /** Receives the batches and damaged regions. */
+    /** A callback that receives each intact batch of log records and each damaged region, from oldest to newest. */
     interface Visitor {
         /** Receives an intact batch, whose payload is valid only during the call. */
         void batch(Segment segment, int offset, ByteBuffer payload);
@@ -41,7 +41,7 @@ final class LogWalk {
     }
 
     /**
-     * Visits all batches and damaged regions.
+     * Passes every intact batch and every damaged region of the log to the visitor, from oldest to newest.
      *
      * @param proven number of the last batch that is known to have been durable
      * @throws LogFailedException if a file is not a segment, or a newer version wrote it

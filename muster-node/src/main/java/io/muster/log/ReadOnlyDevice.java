@@ -11,12 +11,12 @@ import java.util.List;
 public final class ReadOnlyDevice implements LogDevice {
     private final LogDevice files;
 
-    /** Creates a view of an existing directory. */
+    /** Creates a read-only view of an existing data directory. */
     public ReadOnlyDevice(Path directory) {
         this(FileDevice.reading(directory));
     }
 
-    /** Creates a view of another device. */
+    /** Creates a read-only view of the files of the given device. */
     public ReadOnlyDevice(LogDevice files) {
         this.files = files;
     }

@@ -25,11 +25,12 @@ final class Replay {
     private List<ByteBuffer> expected = List.of();
 
     /**
-     * Creates a replay that starts with the group states of the newest checkpoint.
+     * Prepares to rebuild the state of all groups from the log, starting with the states saved in the newest
+     * checkpoint.
      *
      * @param in the name of the segment that holds the checkpoint
-     * @param missing the name of the deleted segment before the oldest existing one, or an empty string if there never
-     *     was one
+     * @param missing the name of the deleted segment just before the oldest remaining one, for error messages; empty if
+     *     there never was one
      */
     Replay(Checkpoint start, String in, String missing) {
         this.start = start;
@@ -94,7 +95,10 @@ final class Replay {
         });
     }
 
-    /** Indexes the entries of a segment that precedes the checkpoint, using only its footer. */
+    /**
+     * Recovers a segment's entry positions, configurations and hard states from the summary in its footer, without
+     * reading its batches. The segment must precede the newest checkpoint.
+     */
     void gather(Footer footer) {
         footer.each((id, index, count, term, place) -> {
             Groups.Group group = groups.find(id);
@@ -159,9 +163,9 @@ final class Replay {
     }
 
     /**
-     * Processes a record that precedes the newest checkpoint. The checkpoint already includes the record's effect, so
-     * this method only indexes entries and notes hard states for comparison. Records of a group that the checkpoint
-     * lacks are ignored, because that group was removed.
+     * Replays a log record that was written before the newest checkpoint. The checkpoint already includes its effect,
+     * so an entry is only added to its group's index, and a hard state is only kept to verify the checkpoint. Records
+     * of groups that are not in the checkpoint are ignored, because those groups were removed.
      */
     private void gather(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);

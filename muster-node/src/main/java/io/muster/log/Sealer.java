@@ -27,7 +27,8 @@ final class Sealer {
     private static final int READ_AHEAD = 1 << 20;
 
     /**
-     * A segment that receives no more writes, and the LINK record of the next segment, which gives the end of its data.
+     * A log segment that receives no more writes. {@code next} is the first record of the following segment, which
+     * states where this segment's data ends.
      */
     record Finished(Segment segment, Link next) {}
 
@@ -79,10 +80,10 @@ final class Sealer {
     }
 
     /**
-     * Runs one round of background verification. It checks one segment that the log has recently filled, and about 16
-     * MiB more of a segment that existed at startup, if there are any.
+     * Runs one round of background checksum verification. A round reads one newly filled segment completely, if there
+     * is one. It also reads about 16 MiB of the segments that existed at startup, until all of those are verified.
      *
-     * @throws LogDamagedException if a segment is damaged, once for each segment
+     * @throws LogDamagedException if a segment is damaged; each segment is reported only once
      */
     void verifyNext() {
         if (closed) {
@@ -192,8 +193,11 @@ final class Sealer {
     }
 
     /**
-     * Erases a damaged segment's footer, so that the next startup finds the damage, and throws {@code damage}. If the
-     * segment has meanwhile left the log, only returns true, meaning that its verification is over.
+     * Handles damage found while verifying a segment, normally by throwing {@code damage}. The segment's footer is
+     * erased first, which makes the next startup read the whole segment and find the damage too.
+     *
+     * <p>The damage is ignored if the log has been closed or no longer uses the segment. This method then returns true,
+     * meaning that the segment needs no further verification.
      */
     private boolean handleDamage(Segment segment, LogDamagedException damage) {
         if (isReleased(segment)) {

@@ -27,8 +27,8 @@ final class SegmentBuilder {
 
     /**
      * Copies the valid batches of the newest segment to a new file during recovery, and returns a writer that appends
-     * to the copy. Batches keep their numbers and offsets, so the index of entry positions stays valid. The copy's LINK
-     * record and batch headers declare all copied batches durable.
+     * to the copy. Batches keep their numbers and offsets, so the index of entry positions stays valid. The copy
+     * records all of these batches as fsynced.
      */
     BatchWriter copyOf(LogRecovery.End end, Window window) {
         Link link = end.at().link().copiedTo(header.segmentSeq(), end.records());

@@ -25,7 +25,10 @@ final class SegmentCapacity {
         }
     }
 
-    /** Checks the sizes of a write batch, and returns an upper bound of its size in a segment. */
+    /**
+     * Returns an upper bound on the bytes that the writes will occupy in a segment. Throws if an entry is too large, or
+     * if the writes would exceed the maximum number of groups.
+     */
     long checkedSize(List<Write> writes) {
         long bytes = 0;
         for (int i = 0; i < writes.size(); i++) {

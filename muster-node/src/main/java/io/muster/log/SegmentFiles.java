@@ -49,7 +49,10 @@ final class SegmentFiles {
         return device.open(name);
     }
 
-    /** Creates the header of a new segment, with a new random salt. */
+    /**
+     * Creates the header of a new segment of the given size. The header gets a new random salt, which each batch
+     * repeats, so that batches from another file are not mistaken for this segment's.
+     */
     SegmentHeader newHeader(long segmentSeq, int bytes) {
         return new SegmentHeader(
                 segmentSeq,

@@ -53,12 +53,14 @@ record SegmentHeader(
         return limit(bytes());
     }
 
-    /** Returns the offset of the footer in a file of this size. */
+    /**
+     * Returns the offset at which the footer starts in a segment file of the given size. No batch may extend past it.
+     */
     static int limit(int bytes) {
         return bytes - Math.max(FOOTER_MIN, bytes / FOOTER_SHARE & -FOOTER_MIN);
     }
 
-    /** Rounds an offset up to the next block. */
+    /** Rounds a file offset up to a multiple of the segment's block size. */
     int align(int offset) {
         return (offset + blockBytes - 1) & -blockBytes;
     }
@@ -81,9 +83,9 @@ record SegmentHeader(
     }
 
     /**
-     * Reads the header of a file.
+     * Decodes a segment header from the first page of a segment file, which holds two copies of the header.
      *
-     * @return null if neither copy is valid
+     * @return the first valid copy, or null if neither is valid
      * @throws LogFailedException if a newer version wrote it
      */
     static @Nullable SegmentHeader decode(ByteBuffer page, String file) {

@@ -16,8 +16,8 @@ final class SegmentScan {
     private long durableSeqSeen;
 
     /**
-     * Creates a scan whose first batch must have sequence number {@code firstSeq} and name {@code prevCrc} as its
-     * predecessor's checksum.
+     * Creates a scan of a segment's batches. {@code firstSeq} is the expected sequence number of the first batch.
+     * {@code prevCrc} is the header checksum of the batch before it, which the first batch must repeat.
      */
     SegmentScan(Segment segment, Window window, long firstSeq, int prevCrc) {
         this.segment = segment;
@@ -100,7 +100,10 @@ final class SegmentScan {
         return batch;
     }
 
-    /** Checks that the scan has ended at the position and checksum recorded in the next segment's LINK record. */
+    /**
+     * Throws {@code LogDamagedException} unless the scan has stopped exactly at the end of this segment. The next
+     * segment's first record, {@code next}, gives the expected end position and the checksum of the last batch header.
+     */
     void requireEnd(Link next) {
         boolean ends =
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
@@ -114,9 +117,10 @@ final class SegmentScan {
     }
 
     /**
-     * Skips a damaged region up to the next intact batch. This is for diagnostics; no state may be built from it.
+     * Skips a damaged region and advances to the next intact batch. Use this only for diagnostics: a log recovered this
+     * way would lack the skipped records.
      *
-     * @return its header, or null if none follows
+     * @return the header of that batch, or null if no intact batch follows
      */
     @Nullable
     Batch skip() {
@@ -143,7 +147,7 @@ final class SegmentScan {
         return batchOffset;
     }
 
-    /** Returns the offset after the last valid batch. */
+    /** Returns the file offset just past the last valid batch scanned so far, where the next batch is expected. */
     int offset() {
         return offset;
     }
@@ -166,7 +170,10 @@ final class SegmentScan {
         return Math.max(durableSeqSeen, highestDurableSeqFrom(segment, window, offset));
     }
 
-    /** Returns whether nothing was ever written after the last valid batch. */
+    /**
+     * Returns whether the segment holds only zeros after the last valid batch, meaning that no partial write follows
+     * it.
+     */
     boolean restIsZero() {
         int block = segment.header().blockBytes();
         ByteBuffer zeros = ByteBuffer.allocate(block);

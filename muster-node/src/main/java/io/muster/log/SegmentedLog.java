@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
  */
 public final class SegmentedLog implements LogStore {
     /**
-     * The divisor that reserves the last quarter of a segment in case the disk fills up. {@link #low} returns true once
-     * the active segment has less free space than that.
+     * The segment size divided by this value is the space kept in reserve for a full disk. {@link #low} returns true
+     * once less than that, a quarter of the active segment, is free.
      */
     private static final int RESERVE = 4;
 
@@ -256,7 +256,10 @@ public final class SegmentedLog implements LogStore {
         rolls++;
     }
 
-    /** Writes the states of all groups, and records which segments can be recycled once that is durable. */
+    /**
+     * Writes a checkpoint, which holds the states of all groups, and notes the oldest segment that a group still needs.
+     * Older segments can be reused or deleted once the checkpoint is durable.
+     */
     private void checkpoint(List<ByteBuffer> states) {
         writer.checkpoint(states);
         neededFrom = groups.oldestSegment(chain.last());
@@ -357,8 +360,9 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Fails the log after a read error, and returns the exception to throw. If the error is in a finished segment, also
-     * removes that segment's footer. The footer would let the next start skip the segment and miss the damage.
+     * Marks the log as failed after a read error, and returns the exception to throw. Unless the affected segment is
+     * still being written, its footer is also erased. Otherwise the next start would read only that summary of the
+     * segment and miss the damage.
      */
     private LogFailedException unreadable(long offset, String what, RuntimeException cause) {
         Segment segment = reader.segment();

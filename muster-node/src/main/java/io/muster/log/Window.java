@@ -16,15 +16,16 @@ final class Window {
         this.file = file;
     }
 
-    /** Switches to a file, and discards the buffered bytes. */
+    /** Makes this read buffer read from the given file, and discards the bytes buffered from the previous one. */
     void reset(LogDevice.File next) {
         file = next;
         filled = 0;
     }
 
     /**
-     * Loads a range of the file and returns its index in {@link #buffer}, or -1 if the file is too short. The caller
-     * must bound the length.
+     * Loads a range of the file, unless it is already buffered, and returns the index in {@link #buffer} at which it
+     * starts. Returns -1 if the file is too short. The caller must limit {@code bytes}, because the buffer grows to
+     * hold the range.
      */
     int find(long offset, int bytes) {
         if (offset < start || offset + bytes > start + filled) {
@@ -46,12 +47,15 @@ final class Window {
         buffer.clear();
     }
 
-    /** Returns the buffer, to be read at the absolute indexes that {@link #find} returns. */
+    /**
+     * Returns the buffer that holds the loaded part of the file. Read it at the absolute indexes that {@link #find}
+     * returns.
+     */
     ByteBuffer buffer() {
         return buffer;
     }
 
-    /** Returns a view of a range of the buffer. */
+    /** Returns a view of {@code bytes} bytes of the buffered file data, starting at the buffer index {@code at}. */
     ByteBuffer slice(int at, int bytes) {
         return buffer.slice(at, bytes);
     }

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * {@code flags} are reserved and must be zero.
  */
 public final class RecordFormat {
-    /** The size of the header in bytes. */
+    /** The size in bytes of the header that precedes the payload of every log record. */
     public static final int HEADER = 32;
     /** The maximum payload size: 16 MiB. */
     public static final int PAYLOAD_MAX = 16 << 20;
@@ -62,7 +62,8 @@ public final class RecordFormat {
     }
 
     /**
-     * Writes a local record at the position of a buffer and advances it.
+     * Writes a record that is not a replicated log entry, such as a hard state or checkpoint, at the position of {@code
+     * target} and advances that position.
      *
      * @param type its type, {@link #LOCAL_TYPES} or above
      * @param group its group

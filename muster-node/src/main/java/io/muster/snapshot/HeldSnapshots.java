@@ -88,17 +88,20 @@ public final class HeldSnapshots {
     }
 
     private final Predicate<String> delete;
-    /** Held while snapshots are added or deleted, including their fsync, but never while content is transferred. */
+    /**
+     * Guards the adding and deleting of snapshots, including the fsyncs involved. It is never held while a snapshot's
+     * content is read or written.
+     */
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The snapshots of each group, newest first. The lists are immutable, and are replaced under the lock. */
     private final Map<Integer, List<Held>> snapshots = new ConcurrentHashMap<>();
 
     /**
-     * Creates an empty instance.
+     * Creates an empty registry of stored snapshots.
      *
-     * @param delete deletes the named snapshot and returns whether it succeeded; a failure is retried with the next
-     *     snapshot
+     * @param delete deletes the named snapshot and returns whether it succeeded; a failed deletion is retried when the
+     *     next snapshot is published
      */
     public HeldSnapshots(Predicate<String> delete) {
         this.delete = delete;

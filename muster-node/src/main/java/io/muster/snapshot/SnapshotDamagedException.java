@@ -7,9 +7,9 @@ package io.muster.snapshot;
 public final class SnapshotDamagedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The file name, relative to the data directory. */
+    /** The name of the damaged snapshot file, relative to the data directory. */
     private final String file;
-    /** The offset in the file. */
+    /** The byte offset of the damage in the snapshot file. */
     private final long offset;
     /** A description of the damage. */
     private final String what;

@@ -25,11 +25,15 @@ public final class SnapshotDownload {
      *
      * @param pieceBytes the length of every chunk except the last
      * @param window the maximum number of chunks in flight
-     * @param bytesPerSecond the average request rate
-     * @param patienceNanos the silence after which chunks count as lost; longer than a chunk may take
+     * @param bytesPerSecond the limit on the average download rate
+     * @param patienceNanos the time without a response after which outstanding chunks are requested again; it must
+     *     exceed the transfer time of a chunk
      */
     public record Pace(int pieceBytes, int window, long bytesPerSecond, long patienceNanos) {
-        /** Chunks of 1 MiB, four in flight, 64 MiB a second, and a retry after 5 s of silence. */
+        /**
+         * The default download settings: 1 MiB chunks, four outstanding requests, at most 64 MiB per second, and a
+         * retry after 5 seconds without a response.
+         */
         public static final Pace DEFAULT = new Pace(1 << 20, 4, 64 << 20, 5_000_000_000L);
 
         /** Checks that all values are positive. */
@@ -42,17 +46,17 @@ public final class SnapshotDownload {
         }
 
         /**
-         * Returns the period over which a download measures the speed of the sending node, before it replaces a slow
-         * sender. This is the retry timeout or the time for two chunks at the configured rate, whichever is longer.
+         * Returns the period over which a download measures the sending node's speed, to decide whether to switch to
+         * another node. It is the longer of the retry timeout and the time that two chunks take at the rate limit.
          */
         public long trialNanos() {
             return Math.max(patienceNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
         }
 
         /**
-         * Returns the number of bytes that the sending node must deliver within {@link #trialNanos}, or else be
-         * replaced as too slow. This is the size of {@code window} chunks, or half of what the configured rate allows
-         * if that is less.
+         * Returns the minimum number of bytes that the sending node must deliver within {@link #trialNanos}. A slower
+         * sender is replaced. The minimum is the smaller of two values: the size of {@code window} chunks, and half of
+         * what the rate limit allows in that time.
          */
         public long trialBytes() {
             return (long) Math.min((double) window * pieceBytes, bytesPerSecond * (trialNanos() / 2e9));
@@ -95,7 +99,10 @@ public final class SnapshotDownload {
         return content;
     }
 
-    /** Returns the next request, or null if none is due before {@link #askAt}. Call it until it returns null. */
+    /**
+     * Returns the next chunk request to send, or null if none may be sent now. Call this method repeatedly until it
+     * returns null; {@link #askAt} then tells when to call it again.
+     */
     public @Nullable Ask ask(long nowNanos) {
         if (nowNanos - triedAt >= pace.patienceNanos) {
             again(nowNanos);
@@ -126,7 +133,10 @@ public final class SnapshotDownload {
         return content == null ? pace.pieceBytes : (int) Math.min(pace.pieceBytes, content.bytes() - offset);
     }
 
-    /** Continues the requests at an offset, skipping chunks that have already arrived. */
+    /**
+     * Sets the snapshot offset of the next chunk to request: the first chunk at or after {@code offset} that has not
+     * arrived yet.
+     */
     private void askNextAt(long offset) {
         asked = offset;
         for (Payload next = arrived.get(asked); next != null; next = arrived.get(asked)) {
@@ -139,19 +149,23 @@ public final class SnapshotDownload {
         return mayAsk() ? mayAskAt : triedAt + pace.patienceNanos;
     }
 
-    /** Treats all chunks in flight as lost, after a new connection or a change of the source. */
+    /**
+     * Treats all outstanding chunk requests as lost, so that they are sent again. Called after a timeout, a reconnect
+     * or a switch to another sending node.
+     */
     public void again(long nowNanos) {
         triedAt = nowNanos;
         askNextAt(taken);
     }
 
-    /** Returns the nanoseconds since the last chunk. */
+    /** Returns how many nanoseconds the download has gone without receiving an expected chunk. */
     public long silence(long nowNanos) {
         return nowNanos - heardAt;
     }
 
     /**
-     * Accepts a chunk.
+     * Buffers a received snapshot chunk until {@code take} can return it in order. Duplicate and unexpected chunks are
+     * ignored.
      *
      * @return false if the chunk belongs to a different snapshot than the earlier ones, so that the download cannot
      *     continue
@@ -196,7 +210,10 @@ public final class SnapshotDownload {
         return taken;
     }
 
-    /** Returns whether {@link #take} has returned the entire snapshot, counting earlier attempts. */
+    /**
+     * Returns whether the download is complete: every byte was either returned by {@link #take} or already stored
+     * before the download was resumed.
+     */
     public boolean whole() {
         return content != null && taken == content.bytes();
     }

@@ -13,14 +13,17 @@ final class SnapshotFileReader extends SnapshotReader {
     private final SnapshotHeader header;
     private final Runnable onDamage;
 
-    /** The offsets of the compressed chunks that have been found so far. */
+    /**
+     * The file offset of each compressed chunk located so far, by chunk number. Compressed chunks vary in size, so
+     * their offsets cannot be computed.
+     */
     private final List<Long> offsets = new ArrayList<>();
 
     /**
      * Creates a reader of an open snapshot file, which the caller has protected from deletion. {@link #close} closes
      * the file and ends that protection.
      *
-     * @param onDamage records damage for the next start
+     * @param onDamage run when the file is found to be damaged, to record that for the node's next start
      */
     SnapshotFileReader(
             HeldSnapshots snapshots,

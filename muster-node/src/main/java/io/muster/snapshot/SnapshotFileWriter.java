@@ -40,12 +40,15 @@ final class SnapshotFileWriter extends SnapshotWriter {
         this.end = header.bytes();
     }
 
-    /** Writes the header. */
+    /** Writes the snapshot header at the start of the file. */
     void begin() {
         file.write(0, header.encode());
     }
 
-    /** Resumes an existing file. Returns false if it is not a prefix of this snapshot. */
+    /**
+     * Prepares to continue writing the file left by an interrupted download. Returns false if that file is not the
+     * beginning of this snapshot.
+     */
     boolean resume() {
         boolean continues = continues();
         if (continues) {

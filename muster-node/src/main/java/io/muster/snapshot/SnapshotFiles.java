@@ -336,8 +336,8 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /**
-     * Deletes an unfinished file and fsyncs the directory, so that a power loss cannot restore it in place of a newer
-     * file with the same name.
+     * Deletes an unfinished snapshot file, if it exists, and fsyncs the directory. Without the fsync, a power loss
+     * could bring the file back in place of a newer one with the same name.
      */
     void discard(String temporary) {
         parts.values().remove(temporary);

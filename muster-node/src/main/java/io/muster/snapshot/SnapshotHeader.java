@@ -37,7 +37,9 @@ import java.util.zip.CRC32C;
 record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes, boolean compressed) {
     /** The size in bytes of the checksum before each chunk. */
     static final int SUM = Integer.BYTES;
-    /** The number of bytes after the last chunk. */
+    /**
+     * The size in bytes of the trailer, which ends a snapshot file and holds the length and checksum of the content.
+     */
     static final int TRAILER = 24;
 
     private static final int FIXED = 64;
@@ -55,12 +57,17 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         return FIXED + mark.members().size();
     }
 
-    /** Returns the offset of a chunk's checksum, which precedes the chunk. */
+    /**
+     * Returns the offset at which the chunk with the given number starts in an uncompressed snapshot file. Each chunk
+     * starts with its checksum.
+     */
     long placeOf(long chunk) {
         return bytes() + chunk * (SUM + chunkBytes);
     }
 
-    /** Returns the offset of the trailer after content of this length. */
+    /**
+     * Returns the offset of the trailer in an uncompressed snapshot file with {@code contentBytes} bytes of content.
+     */
     long trailerAt(long contentBytes) {
         return bytes() + contentBytes + (contentBytes + chunkBytes - 1) / chunkBytes * SUM;
     }
@@ -78,15 +85,17 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 .flip();
     }
 
-    /** Returns the header's checksum, which seeds all later checksums of the file. */
+    /**
+     * Returns the checksum of this header. It is the seed for the checksums of the snapshot file's chunks and trailer.
+     */
     int seal() {
         return encode().getInt(8);
     }
 
     /**
-     * Reads the header of a file.
+     * Reads and verifies the header at the start of a snapshot file.
      *
-     * @throws SnapshotDamagedException if there is no intact one
+     * @throws SnapshotDamagedException if the header is missing or damaged
      * @throws LogFailedException if a newer version wrote it
      */
     static SnapshotHeader read(LogDevice.File file, String name) {
@@ -151,9 +160,9 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
     }
 
     /**
-     * Reads the trailer at the end of a file.
+     * Returns the length and checksum of a snapshot's content, read from the trailer at the end of its file.
      *
-     * @throws SnapshotDamagedException if it is not there, or does not fit the length of the file
+     * @throws SnapshotDamagedException if the trailer is missing or damaged, or contradicts the size of the file
      */
     SnapshotContent content(LogDevice.File file, String name) {
         ByteBuffer trailer = ByteBuffer.allocate(TRAILER);

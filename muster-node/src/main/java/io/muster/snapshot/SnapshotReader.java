@@ -26,7 +26,7 @@ public abstract class SnapshotReader extends InputStream {
     private byte[] chunk = {};
 
     private long loaded = -1;
-    /** The checksum of the chunks that were read in order so far. */
+    /** The running checksum of the snapshot's content, over the chunks read consecutively from the start. */
     private final CRC32C checksum = new CRC32C();
 
     private long summed;
@@ -34,10 +34,10 @@ public abstract class SnapshotReader extends InputStream {
     private boolean closed;
 
     /**
-     * Creates a reader positioned at the start.
+     * Creates a reader positioned at the first byte of a snapshot's content.
      *
-     * @param mark the snapshot's last entry and members
-     * @param content the value passed to {@link SnapshotWriter#publish}
+     * @param mark the last log entry that the snapshot covers, and the group's members at that entry
+     * @param content the length and checksum of the content, as passed to {@link SnapshotWriter#publish}
      * @param seal the checksum seed that the writer used
      * @param chunkBytes the chunk size that the writer used
      */
@@ -65,10 +65,13 @@ public abstract class SnapshotReader extends InputStream {
      */
     protected abstract SnapshotDamagedException damaged(long number, String what);
 
-    /** Releases the snapshot, which may then be deleted if there is a newer one. Called once. */
+    /**
+     * Tells the store that this reader no longer uses the snapshot, so the store may delete it if there is a newer one.
+     * Called once, when the reader is closed.
+     */
     protected abstract void end();
 
-    /** {@return the snapshot's last entry and members} */
+    /** {@return the last log entry that the snapshot covers, and the group's members at that entry} */
     public final SnapshotMark snapshot() {
         return mark;
     }

@@ -90,7 +90,7 @@ public interface SnapshotStore extends AutoCloseable {
      * Starts writing a snapshot of this node's own state.
      *
      * @param group the group id
-     * @param mark the last entry and members of the snapshot
+     * @param mark the last log entry that the snapshot covers, and the group's members at that entry
      * @return a writer, which must be committed or closed
      */
     SnapshotWriter write(int group, SnapshotMark mark);
@@ -110,9 +110,9 @@ public interface SnapshotStore extends AutoCloseable {
      * Resumes a download that a lost connection or a restart interrupted.
      *
      * @param group the group id
-     * @param mark the last entry and members of the snapshot
-     * @return a writer, which must first be {@linkplain SnapshotWriter#recover() recovered}; empty if no part of this
-     *     snapshot is stored
+     * @param mark the last log entry that the snapshot covers, and the group's members at that entry
+     * @return a writer, or empty if no part of this snapshot is stored. Before writing, call {@link
+     *     SnapshotWriter#recover()} until it returns false
      */
     Optional<SnapshotWriter> resume(int group, SnapshotMark mark);
 

@@ -26,7 +26,7 @@ public abstract class SnapshotWriter extends OutputStream {
     private final int chunkBytes;
     private final @Nullable SnapshotContent expected;
     private final CRC32C checksum = new CRC32C();
-    /** Space for the checksum, followed by the bytes of the next chunk. */
+    /** The buffer for the snapshot chunk being filled. Its first four bytes are reserved for the chunk's checksum. */
     private byte[] chunk;
 
     private int filled;
@@ -39,12 +39,13 @@ public abstract class SnapshotWriter extends OutputStream {
     private @Nullable UncheckedIOException refused;
 
     /**
-     * Creates an empty writer.
+     * Creates a writer for a snapshot that has no content yet.
      *
      * @param name the name of the snapshot in messages
      * @param seal a seed included in each checksum, so that a chunk of another snapshot is detected
      * @param chunkBytes the content size of every chunk except the last
-     * @param expected the content announced by the sender, or null for this node's own state
+     * @param expected the length and checksum announced by the node that sends the snapshot, or null if this node
+     *     creates the snapshot itself
      */
     protected SnapshotWriter(String name, int seal, int chunkBytes, @Nullable SnapshotContent expected) {
         this.name = name;
@@ -185,8 +186,9 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * Returns the I/O error that this writer encountered. Use it to identify disk errors, because the code that writes
-     * a state may wrap them or throw similar exceptions itself.
+     * Returns the I/O error that occurred while this writer stored the snapshot. Exceptions from the application's save
+     * code do not reliably identify a disk error, because that code may wrap the error or throw similar exceptions
+     * itself.
      *
      * @return the error, or null if there was none; a {@link NoSpaceException} only if that was the only error
      */

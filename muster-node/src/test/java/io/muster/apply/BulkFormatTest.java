@@ -46,7 +46,7 @@ class BulkFormatTest {
     @ValueSource(
             strings = {"", "00000000", "7fffffff00000000", "000000017fffffff", "00000001ffffffff", "000000010000000000"
             })
-    void aMalformedCommandListFailsTheEnvelopeCheck(String hex) {
+    void anEnvelopeWithAMalformedListOfBulkCommandsIsRejected(String hex) {
         byte[] envelope = envelope(HexFormat.of().parseHex(hex));
         assertThrows(MalformedEnvelopeException.class, () -> Envelope.check(EntryKind.COMMAND, envelope));
     }

@@ -59,7 +59,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void aCommandCannotAcknowledgeResultsBeyondItsOwnSequenceNumber() {
+    void theAcknowledgedSequenceNumberIsCappedAtThatOfTheCommandItself() {
         assertEquals(
                 0x33,
                 Envelope.decodeCommand(Payload.wrap(Envelope.command(ID, 1000, null, COMMAND)))
@@ -67,7 +67,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void stampSetsTheTimestampAndReplacesANegativeOneWithZero() {
+    void anEnvelopeStoresTheGivenTimestampOrZeroIfItIsNegative() {
         byte[] envelope = Envelope.command(ID, 0, null, COMMAND);
         assertEquals(
                 2, Envelope.decodeCommand(Envelope.stamp(envelope.clone(), 2)).millis());
@@ -75,7 +75,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void changingTheCommandIdKeepsTheKeyAndThePayload() {
+    void changingTheCommandIdKeepsTheIdempotencyKeyAndTheCommandBytes() {
         byte[] envelope = Envelope.stamp(Envelope.command(ID, 5, new Envelope.Key("k", 1, 1), COMMAND), 99)
                 .toArray();
         Envelope.Command rebound =

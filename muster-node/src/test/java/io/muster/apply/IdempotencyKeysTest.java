@@ -44,7 +44,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aCommandRejectedForAKeyConflictIsRejectedAgainIfRetriedAfterTheKeyExpires() {
+    void aRetryOfAConflictingCommandIsStillRejectedAfterItsKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         journal.write(8, 1, 0, key("pay-9"), "pay 6");
         journal.now += 25 * 60 * MINUTE;
@@ -58,7 +58,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void retryingADeduplicatedCommandAfterItsKeyExpiredDoesNotApplyIt() {
+    void aRetryOfADuplicateCommandIsStillNotAppliedAfterItsKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(8, 1, 0, key("pay-9"), "pay");
         journal.now += 25 * 60 * MINUTE;
@@ -123,7 +123,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aKnownIdempotencyKeyDoesNotBypassTheSessionChecks() {
+    void aStaleSequenceNumberOrUnknownSessionIsRejectedEvenWithAKnownIdempotencyKey() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(7, 5, 5, null, "acknowledges all before");
         for (String command : new String[] {"pay", "other bytes"}) {

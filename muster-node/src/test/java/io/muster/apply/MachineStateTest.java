@@ -155,7 +155,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aStateCapturedThroughACustomSaveMethodExcludesLaterCommands() throws IOException {
+    void aSnapshotFromACustomSaveMethodExcludesCommandsAppliedAfterItsCapture() throws IOException {
         TypedStateMachine machine = TypedStateMachine.of(new Own());
         apply(machine, new Line("a", 2));
         byte[] then = saved(machine);
@@ -228,7 +228,7 @@ class MachineStateTest {
     }
 
     @Test
-    void anUnsavableMachineReportsWhyAndStillAppliesCommands() {
+    void aStateMachineThatCannotBeSavedReportsTheReasonAndStillAppliesCommands() {
         StateMachine<Line, Integer> open = new StateMachine<>() {
             private final ThreadLocalRandom random = ThreadLocalRandom.current();
 
@@ -280,7 +280,7 @@ class MachineStateTest {
     }
 
     @Test
-    void aStateLargerThanTheBuffersIsStreamed() {
+    void aLargeStateIsSavedInSmallPiecesAndLoadsCorrectly() {
         int count = 1_000_000;
         Huge huge = new Huge();
         TypedStateMachine machine = TypedStateMachine.of(huge);

@@ -108,7 +108,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void aDivergedResultOrStateChangesTheDigestDespiteEqualLogs() {
+    void replicasWithEqualLogsHaveDifferentDigestsIfAResultOrTheirStateDiffers() {
         long honest = digestWith((command, context) -> new byte[] {1}, 0);
         assertEquals(honest, digestWith((command, context) -> new byte[] {1}, 0));
         assertNotEquals(honest, digestWith((command, context) -> new byte[] {2}, 0));
@@ -134,7 +134,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void theApplyContextDependsOnlyOnTheLog() {
+    void replicasWithTheSameLogGiveCommandsTheSameTimeAndRandomValues() {
         Journal one = new Journal();
         Journal other = new Journal();
         for (Journal journal : new Journal[] {one, other}) {

@@ -48,7 +48,7 @@ class ResultsTest {
     }
 
     @Test
-    void anEmptyTableHasNoResults() {
+    void anEmptyResultTableReturnsNullOnLookupAndThrowsOnRemoveFirst() {
         Results<Stored> results = new Results<>();
         assertNull(results.find(0));
         results.put(Long.MAX_VALUE, stored(1));

@@ -161,7 +161,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aHaltedStateCannotBeSaved() {
+    void savingTheStateThrowsAfterAFailureToApplyAnEntry() {
         Journal journal = new Journal();
         journal.open(7);
         journal.next = new IllegalStateException("planted");
@@ -239,7 +239,7 @@ class SavedStateTest {
     }
 
     @Test
-    void aStreamFailureIsNotReportedAsCorruptState() throws IOException {
+    void anIoExceptionWhileSavingOrLoadingStateReachesTheCallerUnchanged() throws IOException {
         IOException planted = new IOException("planted");
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         OutputStream full = new OutputStream() {
@@ -287,7 +287,7 @@ class SavedStateTest {
     }
 
     @Test
-    void loadingFailsUnlessTheHandlerReadsAllOfItsSavedBytes() throws IOException {
+    void loadingASnapshotFailsIfTheApplicationLeavesSomeOfItsStateUnread() throws IOException {
         byte[] bytes = saved(new ReplicatedState("g", new Tally(false), SMALL));
         CommandHandler lazy = new CommandHandler() {
             @Override

@@ -42,7 +42,7 @@ class SessionsTest {
     }
 
     @Test
-    void commandsMayArriveOutOfOrder() {
+    void commandsWithOutOfOrderSequenceNumbersAreEachAppliedOnce() {
         journal.open(7);
         journal.write(7, 3, "c");
         journal.write(7, 1, "a");
@@ -124,7 +124,7 @@ class SessionsTest {
     }
 
     @Test
-    void anIdleSessionExpiresInLogTimeAndCannotBeReopened() {
+    void anIdleSessionExpiresAfterItsTimeoutAndCannotBeReopened() {
         journal.open(7);
         journal.open(8);
         journal.write(7, 1, "add");
@@ -165,7 +165,7 @@ class SessionsTest {
     }
 
     @Test
-    void logTimeDoesNotDecreaseWhenTheLeaderClockGoesBack() {
+    void theTimeSeenByCommandsDoesNotDecreaseWhenTheLeaderClockGoesBack() {
         journal.open(7);
         journal.now -= 1000 * MINUTE;
         journal.write(7, 1, "a");
@@ -177,7 +177,7 @@ class SessionsTest {
     }
 
     @Test
-    void theSessionThatWouldExpireFirstIsEvictedAtTheLimit() {
+    void exceedingTheSessionLimitEvictsTheSessionClosestToExpiry() {
         Journal small = new Journal(new ApplyLimits(3, 10, 1 << 20, 1 << 20, 1 << 20));
         for (int session = 1; session <= 3; session++) {
             small.open(session);
@@ -193,7 +193,7 @@ class SessionsTest {
     }
 
     @Test
-    void repeatingTheOpenRequestOfAnyEvictedSessionIsRejected() {
+    void anEvictedSessionCannotBeReopenedByRepeatingItsOpenRequest() {
         Journal small = new Journal(new ApplyLimits(2, 10, 1 << 20, 1 << 20, 1 << 20));
         for (int session = 1; session <= 1000; session++) {
             assertEquals(Applied.Kind.SESSION_OPENED, small.open(session).kind());
@@ -223,7 +223,7 @@ class SessionsTest {
     }
 
     @Test
-    void openingASessionFailsIfTheClientCitesALogIndexNotYetReached() {
+    void aRequestToOpenASessionIsRejectedIfItClaimsAFutureCommitIndex() {
         assertEquals(Applied.Kind.SESSION_UNKNOWN, journal.open(7, MINUTE, 1).kind(), "the index of the entry itself");
         assertEquals(Applied.Kind.SESSION_OPENED, journal.open(8, MINUTE, 1).kind());
     }

@@ -144,7 +144,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void commandsAndResultsKeepTheirTypes() {
+    void applyingAnEncodedCommandYieldsAResultOfTheDeclaredType() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         Balance balance = ledger.result(apply(ledger, new Post("x", 5)));
         assertEquals(new Balance("x", 5), balance);
@@ -166,7 +166,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void anUndeclaredExceptionIsReportedWithItsClassName() {
+    void aCommandExceptionOfATypeUnknownToTheCallerIsReportedByClassName() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
         TypedStateMachine stranger = TypedStateMachine.of(new Far());
         CommandResult overdrawn = apply(ledger, new Post("x", -4));
@@ -200,7 +200,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void aStateMachineWithoutResultsAnswersNull() {
+    void aCommandReturnsNullIfTheResultTypeIsVoid() {
         Silent machine = new Silent();
         TypedStateMachine silent = TypedStateMachine.of(machine);
         assertNull(silent.<@Nullable Void>result(apply(silent, "x")));
@@ -208,7 +208,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void erasedTypeArgumentsAreRejectedWithAnExplanation() {
+    void aStateMachineWithErasedTypeArgumentsIsRejectedWithAnExplanation() {
         StateMachine<String, String> lambda = (command, context) -> command;
         for (StateMachine<?, ?> erased : List.of(lambda, new Generic<String>())) {
             IllegalArgumentException e =
@@ -218,7 +218,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void theErrorNamesEveryTypeThatCannotBeEncoded() {
+    void aStateMachineIsRejectedWithAnErrorThatNamesEachUnencodableType() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> TypedStateMachine.of(new Open()));
         assertTrue(e.toString().contains("Open: command") && e.toString().contains("Open: result"), e.toString());

@@ -76,7 +76,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aCompactionNeedsNoExtraWriteOrFsync() {
+    void aCompactionSharesOneWriteAndOneFsyncWithTheRestOfItsBatch() {
         SegmentedLog log = longLog();
         log.prepare();
         String active = "log/" + device.list("log").get(device.list("log").size() - 2);
@@ -272,7 +272,7 @@ final class CompactionTest {
 
     /** With more than 4096 groups a checkpoint has several parts, and a crash may leave only the first of them. */
     @Test
-    void theLogContinuesAfterATornCheckpoint() {
+    void theLogReopensAndAcceptsWritesAfterAPartlyWrittenCheckpoint() {
         LogOptions options = new LogOptions(2 << 20, 512, true);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         List<Write> votes = new ArrayList<>();
@@ -302,7 +302,7 @@ final class CompactionTest {
     }
 
     @Test
-    void withoutFsyncOldSegmentsAreRemovedAtTheNextRollover() {
+    void withFsyncDisabledCompactedSegmentsAreRemovedOnlyWhenANewSegmentStarts() {
         LogOptions options = new LogOptions(32 << 10, 512, false);
         SegmentedLog log = Logs.open(device, options, new SplittableRandom(1));
         for (int i = 0; i < 40; i++) {

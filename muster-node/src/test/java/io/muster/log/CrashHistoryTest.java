@@ -26,7 +26,7 @@ final class CrashHistoryTest {
     private static final int HISTORIES = Integer.getInteger("muster.log.histories", 500);
 
     @Test
-    void noCrashLosesWhatWasAcknowledged() {
+    void acknowledgedLogWritesSurviveRandomCrashes() {
         long gone = 0;
         for (int seed = 0; seed < 2 * HISTORIES; seed++) {
             History history = new History(seed);
@@ -47,7 +47,7 @@ final class CrashHistoryTest {
 
     @Test
     @Tag("MU64")
-    void corruptionNeverSilentlyDropsWritesProvenDurable() {
+    void randomCorruptionNeverSilentlyLosesAWriteThatTheLogRecordedAsDurable() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             new History(seed).live(Mode.ROT);
         }

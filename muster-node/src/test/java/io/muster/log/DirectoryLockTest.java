@@ -21,7 +21,7 @@ final class DirectoryLockTest {
     private Path temp;
 
     @Test
-    void theLockIsExclusive() {
+    void aLockedDirectoryCannotBeLockedAgainUntilItIsUnlocked() {
         Path data = temp.resolve("data");
         try (DirectoryLock first = DirectoryLock.take(data)) {
             assertTrue(first.held());

@@ -39,7 +39,7 @@ class FileConditionsTest {
     }
 
     @Test
-    void anInterruptDoesNotCloseTheFileAndItsFlagIsPreserved(@TempDir Path directory) {
+    void fileOperationsSucceedOnAnInterruptedThreadAndKeepItsInterruptFlag(@TempDir Path directory) {
         FileDevice device = new FileDevice(directory);
         Thread.currentThread().interrupt();
         try (LogDevice.File file = device.create("snap/a", 8)) {

@@ -36,7 +36,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void aLogOnRealFilesReopens() {
+    void aLogOnRealFilesKeepsItsEntriesWhenReopened() {
         SegmentedLog log = Logs.open(device());
         log.write(List.of(new Write.Append(1, 1, Logs.entries(1, 500, 1, 300))));
         log.force();
@@ -49,7 +49,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void segmentsArePreparedWhileTheLogIsWritten() throws Exception {
+    void preallocatingSegmentsConcurrentlyWithWritesLosesNoEntry() throws Exception {
         try (SegmentedLog log = Logs.open(device());
                 ExecutorService background = Executors.newSingleThreadExecutor()) {
             AtomicBoolean done = new AtomicBoolean();
@@ -73,7 +73,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void writesAndReadsAtPositions() {
+    void bytesWrittenAtAFileOffsetAreReadBackFromThatOffset() {
         try (LogDevice.File file = device().create("log/a", 3 << 20)) {
             assertEquals(3 << 20, file.size());
             file.write(1000, ByteBuffer.wrap(new byte[] {1, 2}), ByteBuffer.wrap(new byte[] {3}));
@@ -111,7 +111,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void aFullDiskIsRecognizedByTheSystemMessage() {
+    void aFullDiskIsRecognizedFromTheMessageOfTheIoException() {
         Path file = temp.resolve("a");
         List<IOException> full = List.of(
                 new IOException("No space left on device"),
@@ -151,14 +151,14 @@ final class FileDeviceTest {
     }
 
     @Test
-    void rejectsPathsOutsideTheDataDirectory() {
+    void openingAPathOutsideTheDataDirectoryIsRejected() {
         for (String name : List.of("../x", "/etc/passwd", "log/../x", "", ".", "a//b", "a\\b", "log/.hidden/x")) {
             assertThrows(IllegalArgumentException.class, () -> device().open(name), name);
         }
     }
 
     @Test
-    void refusesSymbolicLinks() throws IOException {
+    void accessThroughASymbolicLinkInTheDataDirectoryFails() throws IOException {
         assumeTrue(posix());
         device().create("target", 10).close();
         Path data = temp.resolve("data");

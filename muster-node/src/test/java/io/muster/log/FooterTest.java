@@ -113,7 +113,7 @@ final class FooterTest {
 
     /** Corruption is the only way to observe that a segment was not read. */
     @Test
-    void damageThatStartupSkipsIsFoundByTheBackgroundCheck() {
+    void theBackgroundCheckFindsDamageInASegmentThatStartupDidNotRead() {
         sealedLog();
         String name = segments().get(2);
         assertTrue(hasFooter(device, name));
@@ -135,7 +135,7 @@ final class FooterTest {
     }
 
     @Test
-    void damageFoundByAReadPreventsTheNextStart() {
+    void theLogRefusesToReopenAfterAReadHasFoundADamagedSegment() {
         sealedLog();
         String name = segments().get(2);
         flip(device, name, 20_000);
@@ -191,7 +191,7 @@ final class FooterTest {
 
     /** The checksum is valid, as it would be after a bug in the writer. */
     @Test
-    void aFooterThatContradictsItsSegmentFailsTheLogUntilRestart() {
+    void aFooterWithAWrongEntryPositionMakesTheLogUnusableUntilRestart() {
         sealedLog();
         String name = segments().get(3);
         byte[] bytes = device.bytes(name).clone();
@@ -278,7 +278,7 @@ final class FooterTest {
     }
 
     @Test
-    void aFooterWithTheWrongSegmentEndIsIgnored() {
+    void aFooterIsIgnoredIfItMisstatesWhereItsSegmentEnds() {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));

@@ -66,7 +66,7 @@ final class ForgottenGroupTest {
 
     /** The record either fits the active segment or starts the next one. */
     @Test
-    void removingAGroupSurvivesARestartHoweverFullTheActiveSegmentWas() {
+    void aRemovedGroupStaysRemovedAfterARestartAtAnySegmentFillLevel() {
         for (int filled = 0; filled < 80; filled++) {
             CrashDevice full = new CrashDevice();
             SegmentedLog log = Logs.open(full);

@@ -32,7 +32,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void eachNewDirectoryGetsItsOwnIncarnationAndLogId() {
+    void twoNewDataDirectoriesGetDifferentRandomIds() {
         LogIdentity one = open(device, Logs.OWNER, 1).identity();
         LogIdentity two = open(new CrashDevice(), Logs.OWNER, 2).identity();
         assertNotEquals(one.incarnation(), two.incarnation());
@@ -40,14 +40,14 @@ final class IdentityFileTest {
     }
 
     @Test
-    void keepsNonAsciiNodeIds() {
+    void aNonAsciiNodeIdIsReadBackUnchanged() {
         LogOwner owner = new LogOwner(new UUID(5, 6), "узел-\uD83D\uDE00", 9);
         open(device, owner, 1);
         assertEquals(owner, open(device, owner, 2).identity().owner());
     }
 
     @Test
-    void refusesTheDirectoryOfAnotherNodeOrCluster() {
+    void openingTheDataDirectoryOfAnotherNodeOrClusterFails() {
         open(device, Logs.OWNER, 1);
         LogOwner otherCluster = new LogOwner(new UUID(9, 9), "n1", 42);
         LogOwner otherNode = new LogOwner(new UUID(1, 2), "n2", 43);
@@ -63,7 +63,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aChangeOfTheClusterIdIsPermanent() {
+    void aNewClusterIdSurvivesDamageToEitherCopyOfTheIdentity() {
         UUID next = new UUID(7, 8);
         IdentityFile file = open(device, Logs.OWNER, 1);
         LogIdentity.Successor successor = file.identity().succeededBy(next, 99);
@@ -104,7 +104,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void theClusterIdReadAtStartupSurvivesAPowerLoss() {
+    void openingTheIdentityFileMakesAnUnsyncedClusterIdChangeDurable() {
         IdentityFile killed = open(device, Logs.OWNER, 1);
         LogIdentity.Successor successor = killed.identity().succeededBy(new UUID(7, 8), 99);
         killed.succeed(successor);
@@ -117,7 +117,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void eachFormerClusterIdIsRecordedOnce() {
+    void repeatedClusterIdChangesKeepTheOriginalAndTheMostRecentFormerIds() {
         IdentityFile file = open(device, Logs.OWNER, 1);
         UUID first = file.identity().clusterId();
         for (int cluster = 1; cluster <= 80; cluster++) {
@@ -152,7 +152,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void aCrashedLogRecoversItsTermIfEitherCopyOfTheIdentityIsDamaged() {
+    void theLogReopensAfterACrashEvenIfOneCopyOfTheNodeIdentityIsDamaged() {
         SegmentedLog log = Logs.open(device);
         log.write(java.util.List.of(Logs.vote(1, 1, 5, 3)));
         log.force();
@@ -214,7 +214,7 @@ final class IdentityFileTest {
 
     /** The exception must name the file. */
     @Test
-    void invalidContentWithAValidChecksumIsRejected() {
+    void anIdentityFileWithAnInvalidFieldIsRejectedDespiteAValidChecksum() {
         open(device, Logs.OWNER, 1);
         java.nio.ByteBuffer bytes =
                 java.nio.ByteBuffer.wrap(device.bytes(IdentityFile.NAME).clone());

@@ -125,7 +125,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void writesResumeAfterAFullDiskHasBlockedARollover() {
+    void aWriteRefusedByAFullDiskSucceedsOnceSpaceIsFreed() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
         room(room);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LogOptionsTest {
     @Test
-    void theDefaultsAllowTheLargestEntry() {
+    void theDefaultOptionsAllowAnEntryOfTheMaximumPayloadSize() {
         assertEquals(RecordFormat.PAYLOAD_MAX, LogOptions.DEFAULT.payloadBytesMax());
     }
 

@@ -51,7 +51,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void anOpenLogIsNotMarkedAsCleanlyStoppedEvenWithoutWrites() {
+    void aLogThatWasOpenedButNotClosedCountsAsCrashedEvenWithoutWrites() {
         Logs.open(device).close();
         Logs.open(device);
         Logs.open(device);
@@ -108,7 +108,7 @@ final class RecoveryTest {
 
     @Test
     @Tag("MU75")
-    void aRecoveredTruncationAffectsOnlyItsGroup() {
+    void truncatingOneGroupLeavesAnotherGroupsEntriesIntactAfterARestart() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 6), new Write.Append(2, 1, Logs.entries(1, 6, 3, 50))));
         log.write(List.of(new Write.TruncateSuffix(1, 2, 3, 2)));
@@ -180,7 +180,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aRecordOfUnknownTypeStopsTheNodeWithFileAndOffset() {
+    void openingALogWithAnUnknownRecordTypeFailsAndReportsTheFileAndOffset() {
         for (int type : new int[] {0x00, 0x05, 0x43, 0x4A, 0xFF}) {
             LogFailedException failure = assertThrows(
                     LogFailedException.class, () -> Logs.open(withRecord(type, Batch.CARRIED)), "type " + type);
@@ -190,7 +190,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aBatchWithUnknownFlagsStopsTheNode() {
+    void openingTheLogFailsIfABatchHasUnknownFlags() {
         assertThrows(LogFailedException.class, () -> Logs.open(withRecord(0x01, 32)));
         assertThrows(LogFailedException.class, () -> Logs.open(withRecord(0x01, 0x4000)));
     }
@@ -301,7 +301,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void leftoversOfAnAbortedStartAreRemoved() {
+    void openingTheLogDeletesALeftoverTemporarySegmentFile() {
         Logs.open(device).close();
         device.create("log/0000000000000002.tmp", 4096).close();
         Logs.open(device);

@@ -47,7 +47,7 @@ final class SegmentsTest {
 
     /** The next segment's checkpoint must not include the record that did not fit this segment. */
     @Test
-    void aHardStateThatTriggersARolloverIsRecoveredCorrectly() {
+    void theTermAndVoteAreRecoveredEvenIfWritingThemStartedANewSegment() {
         List<Write> unit = new ArrayList<>();
         for (int term = 1; term <= 2_000; term++) {
             unit.add(Logs.vote(1, term, term, 3));
@@ -147,7 +147,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aBatchLargerThanASegmentIsSplitAndSyncedInOrder() {
+    void aWriteThatSpansSegmentsFsyncsEachSegmentBeforeCreatingTheNext() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(Logs.vote(2, 1, 1, 1)));
         device.trace.clear();
@@ -173,7 +173,7 @@ final class SegmentsTest {
 
     @Test
     @Tag("deep")
-    void aWriteBatchSplitAcrossSegmentsRecoversAtAnySplitPoint() {
+    void aWriteThatSpansSegmentsIsRecoveredWhereverTheSegmentBoundaryFalls() {
         for (int filler = 0; filler < 2000; filler += 100) {
             CrashDevice disk = new CrashDevice();
             SegmentedLog log = Logs.open(disk);
@@ -249,7 +249,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aTruncationCanSpanSegments() {
+    void entriesTruncatedAcrossSeveralSegmentsStayRemovedAfterARestart() {
         SegmentedLog log = logOfManySegments();
         log.write(List.of(
                 new Write.TruncateSuffix(1, 1, 100, 2), new Write.Append(1, 2, Logs.entries(100, 130, 2, 300))));
@@ -309,7 +309,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void openingTheLogFailsIfTheNewestSegmentHasACorruptLinkToItsPredecessor() {
+    void openingTheLogFailsIfTheFirstRecordOfTheNewestSegmentIsCorrupt() {
         SegmentedLog log = logOfManySegments();
         log.mark();
         String name = "log/" + device.list("log").getLast();
@@ -320,7 +320,7 @@ final class SegmentsTest {
     }
 
     @Test
-    void aPreparedSegmentThatWasNotUsedIsNotPartOfTheLog() {
+    void recoveryDeletesAnUnusedPreallocatedSegment() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3, 10)));
         log.force();

@@ -101,7 +101,7 @@ final class TornTailTest {
 
     @Test
     @Tag("deep")
-    void aZeroedTailKeepsTheBatchesBeforeIt() {
+    void recoveryKeepsTheIntactBatchesWhenTheEndOfTheLogIsZeroed() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
             byte[] corrupted = whole.clone();
@@ -180,7 +180,7 @@ final class TornTailTest {
     }
 
     @Test
-    void corruptionOfTheFirstHeaderCopyIsTolerated() {
+    void theLogOpensIfOnlyTheFirstCopyOfASegmentHeaderIsCorrupt() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = 0; at < 128; at++) {
             byte[] corrupted = whole.clone();
@@ -232,7 +232,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU65")
-    void aBatchHeaderIsInvalidUnderTheChecksumSaltOfAnotherSegment() {
+    void aBatchHeaderIsRejectedIfItsRandomSaltBelongsToAnotherSegment() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
         SegmentHeader other = new SegmentHeader(
@@ -249,7 +249,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aBatchHeaderAtAnotherOffsetIsInvalid() {
+    void aBatchHeaderIsRejectedAtAFileOffsetOtherThanTheOneItRecords() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));
         assertTrue(Batch.read(bytes, start(3), ours, start(3) + 512) == null);

@@ -85,7 +85,7 @@ class SnapshotCompressionTest {
     }
 
     @Test
-    void everyDamagedByteAndEveryTruncationIsFound() {
+    void aCompressedSnapshotWithAnyCorruptByteOrTruncationIsReportedAsDamaged() {
         write(Snapshots.open(disk), 3, "apples, pears, ".repeat(17).getBytes(StandardCharsets.UTF_8));
         String name = "snap/" + disk.list("snap").getFirst();
         byte[] intact = file(disk);

@@ -92,7 +92,7 @@ class SnapshotCrashTest {
 
     /** A process that has seen the snapshot may compact the log. */
     @Test
-    void aSnapshotSeenAfterACrashSurvivesALaterPowerLoss() {
+    void aSnapshotFoundAtStartupAfterAProcessCrashSurvivesALaterPowerLoss() {
         boolean ended = false;
         for (int operation = 0; !ended; operation++) {
             CrashDevice disk = new CrashDevice();
@@ -114,7 +114,7 @@ class SnapshotCrashTest {
     }
 
     @Test
-    void aResumedDownloadDoesNotRelyOnUnsyncedData() {
+    void aDownloadResumedAfterAFailedFsyncYieldsASnapshotThatSurvivesAPowerLoss() {
         // so many members that the header has sectors of its own
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 60).toArray());
         SnapshotMark mark = new SnapshotMark(mark(20).last(), many.encode());

@@ -61,7 +61,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void everyTruncationIsDetected() {
+    void aSnapshotFileTruncatedAtAnyLengthIsReportedAsDamaged() {
         for (int length = 0; length < intact.length; length++) {
             damage(Arrays.copyOf(intact, length));
         }

@@ -69,7 +69,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void theLastChunkHasTheRemainingLength() {
+    void aDownloadDeliversTheWholeSnapshotAndThenStopsRequestingChunks() {
         while (!download.whole()) {
             asks().forEach(this::answer);
             takeAll();
@@ -175,7 +175,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void allTransferLimitsMustBePositive() {
+    void aChunkSizeWindowRateOrTimeoutOfZeroIsRejected() {
         assertThrows(IllegalArgumentException.class, () -> new Pace(0, 1, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 0, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 1, 0, 1));

@@ -124,7 +124,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aDiskErrorAtAnyStepKeepsTheOldSnapshotAndFreesTheSpace() {
+    void aDiskErrorAtAnyStepOfWritingASnapshotLeavesThePreviousOneReadable() {
         int refused = 0;
         for (int operation = 0; operation < 100; operation++) {
             CrashDevice other = new CrashDevice();
