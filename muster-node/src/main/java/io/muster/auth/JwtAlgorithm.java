@@ -81,7 +81,10 @@ enum JwtAlgorithm {
         }
     }
 
-    /** Verifies a signature with a key that {@link #fits}. */
+    /**
+     * Returns whether {@code signature} is valid for the {@code signed} bytes. The key must suit this algorithm, as
+     * checked by {@link #fits}.
+     */
     boolean verifies(Key key, byte[] signed, byte[] signature) throws GeneralSecurityException {
         if (key instanceof SecretKey) {
             Mac mac = Mac.getInstance("HmacSHA" + hashBits);

@@ -37,7 +37,10 @@ public final class JwtVerifier {
             return String.join(",", claims.getOrDefault("sub", List.of()));
         }
 
-        /** Requires a claim, such as {@code sub}, to have or contain a value. */
+        /**
+         * Throws {@link JwtException} unless this token's claim of the given name, such as {@code sub}, equals or
+         * includes {@code value}.
+         */
         public void require(String claim, String value) throws JwtException {
             JwtRules.require(claims, claim, List.of(value));
         }
@@ -63,7 +66,7 @@ public final class JwtVerifier {
         this.rules = rules;
     }
 
-    /** Returns whether a text has the three parts of a token, and at most 16 KiB. */
+    /** Returns whether a text has the three dot-separated parts of a JWT and is at most 16 KiB long. */
     public static boolean isJwt(String text) {
         return text.length() <= TOKEN_CHARS_MAX && FORM.matcher(text).matches();
     }
@@ -87,7 +90,10 @@ public final class JwtVerifier {
         file.reload();
     }
 
-    /** Returns why the last reload failed, or null. The previous keys stay in use meanwhile. */
+    /**
+     * Returns why the last reload of the key file failed, or null if it succeeded. After a failure, the previous keys
+     * stay in use.
+     */
     public @Nullable String warning() {
         return file.warning();
     }
@@ -162,7 +168,10 @@ public final class JwtVerifier {
         return new JwtException("the token is not a JWT: it needs three parts in base64url, and at most 16 KiB");
     }
 
-    /** Returns a value from a token in a form that is safe in a log or a header. */
+    /**
+     * Quotes and truncates an untrusted value from a JWT, and replaces all but printable ASCII characters, so that it
+     * is safe in a log or an HTTP header.
+     */
     static String quote(@Nullable Object value) {
         String text = String.valueOf(value).replaceAll("[^ -~]", "?");
         return "'" + (text.length() > QUOTED_CHARS_MAX ? text.substring(0, QUOTED_CHARS_MAX) + "..." : text) + "'";

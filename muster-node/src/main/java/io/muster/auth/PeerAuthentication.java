@@ -78,7 +78,7 @@ public final class PeerAuthentication {
     }
 
     /**
-     * Waits at most two seconds until this node's own tickets are verified, so that the application can read their
+     * Waits at most two seconds until this node's own credentials are verified, so that the application can read their
      * claims right after startup.
      */
     public void awaitOwnClaims(LongSupplier nanoClock) {
@@ -96,7 +96,7 @@ public final class PeerAuthentication {
                 .join();
     }
 
-    /** Returns whether a peer without valid tickets is refused, and not only reported. */
+    /** Returns true if a peer without valid credentials is refused, and false if it is admitted with a warning. */
     public boolean isRequired() {
         return required;
     }
@@ -118,8 +118,9 @@ public final class PeerAuthentication {
     }
 
     /**
-     * Renews and verifies this node's own authentication tickets without blocking. It also discards the periodic checks
-     * of peers' tickets that no connection has polled, so first call {@link TicketHolder#poll} for every connection.
+     * Renews and verifies this node's own credentials without blocking, and stops rechecking peer credentials that no
+     * connection uses. A connection marks its peer's credentials as used by calling {@link TicketHolder#poll}, so do
+     * that for every connection first.
      */
     public void poll(long now) {
         if (loading.state() == Future.State.SUCCESS && !loading.resultNow().equals(own)) {
@@ -155,7 +156,7 @@ public final class PeerAuthentication {
         unverified = connections;
     }
 
-    /** Returns the verified claims of a node, empty without valid tickets. */
+    /** Returns the claims from a node's verified credentials, or an empty map if it has no valid credentials. */
     public Map<String, List<String>> claims(String id) {
         return checks.accepted(id).map(Accepted::claims).orElse(Map.of());
     }
@@ -170,7 +171,10 @@ public final class PeerAuthentication {
                 jwt == null ? Stream.empty() : jwt.warnings());
     }
 
-    /** Returns the metrics, by name. */
+    /**
+     * Returns the gauges for credential expiry, renewals, authenticator failures and unverified connections, by metric
+     * name.
+     */
     public Map<String, LongSupplier> gauges() {
         return Map.of(
                 "muster_ticket_expiry_seconds", this::secondsUntilExpiry,

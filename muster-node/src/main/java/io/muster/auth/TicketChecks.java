@@ -45,9 +45,8 @@ final class TicketChecks {
     }
 
     /**
-     * Makes {@code check}, a periodic verification of a node's credentials, the one that {@link #accepted} consults for
-     * that node. An existing check is replaced only if {@code renewal} is true, or if that check is no longer valid or
-     * was not polled recently.
+     * Registers {@code check}, a periodic verification of a node's credentials, so that {@link #accepted} reports its
+     * result. If the node already has a valid, recently polled check, that one is kept unless {@code renewal} is true.
      */
     void publish(TicketCheck check, boolean renewal) {
         byNode.merge(

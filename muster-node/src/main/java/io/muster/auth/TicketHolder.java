@@ -23,7 +23,7 @@ public final class TicketHolder {
         this.latest = current;
     }
 
-    /** Returns the id of the node that presented the tickets. */
+    /** Returns the id of the node that presented these credentials. */
     public String nodeId() {
         return current.tickets().nodeId();
     }

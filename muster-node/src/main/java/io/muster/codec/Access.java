@@ -21,13 +21,13 @@ final class Access {
 
     private Access() {}
 
-    /** Reads one member of an object. */
+    /** Reads one field or record component of an object. */
     interface Getter {
         @Nullable
         Object get(Object target);
     }
 
-    /** Sets one member of an object. */
+    /** Sets one field of an object. */
     interface Setter {
         void set(Object target, @Nullable Object value);
     }

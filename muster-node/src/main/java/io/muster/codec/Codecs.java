@@ -33,7 +33,9 @@ public final class Codecs {
         this(found());
     }
 
-    /** Creates an instance with the given value codecs, of which there may be one for each type. */
+    /**
+     * Creates a codec factory that uses the given custom codecs for their types. Two codecs for one type are rejected.
+     */
     public Codecs(Iterable<? extends ValueCodec<?>> valueCodecs) {
         json = new JsonTypes();
         for (ValueCodec<?> codec : valueCodecs) {
@@ -117,17 +119,18 @@ public final class Codecs {
     /**
      * Returns the codec of a method's arguments.
      *
-     * @param where the method, such as {@code Stock.receive}
-     * @throws NotEncodableException with the problems of all parameters
+     * @param where the method's name for error messages, such as {@code Stock.receive}
+     * @throws NotEncodableException if a parameter type is unsupported; it lists the problems of all parameters
      */
     public ArgumentsCodec arguments(Type[] types, String[] names, String where) {
         return arguments(types, names, where, new BitSet());
     }
 
     /**
-     * Like {@link #arguments(Type[], String[], String)}, but also honors {@link io.muster.Sensitive} on parameters.
+     * Returns the codec of a method's arguments, which masks the parameters annotated with {@link io.muster.Sensitive}
+     * when it displays them.
      *
-     * @param where the method's name in stored data, which also identifies its sensitive parameters
+     * @param where the method's name; it becomes part of the stored identifiers of the sensitive parameters
      */
     public ArgumentsCodec arguments(Method method, Type[] types, String[] names, String where) {
         BitSet sensitive = new BitSet();
@@ -151,12 +154,12 @@ public final class Codecs {
     }
 
     /**
-     * Returns the codec of a method's exceptions. Types that cannot be rebuilt are reported by {@link
-     * FailureCodec#problems}.
+     * Returns the codec for the exceptions that a method throws. {@link FailureCodec#problems} lists the exception
+     * types that cannot be decoded to their own class.
      *
-     * <p>An exception is the replicated result of a write, so all releases must encode it to the same bytes. Types that
-     * only later releases can encode therefore stay unsupported in its fields: types stored as JSON, classes that need
-     * an all-fields constructor, {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. An exception with an
+     * <p>An exception is the replicated result of a write, so all Muster releases must encode it to the same bytes. Its
+     * fields therefore cannot use types whose support was added later: types stored as JSON, classes that need an
+     * all-fields constructor, {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. An exception with an
      * unsupported field is stored as text.
      *
      * @param declared the method's exception types, and other types that it is known to throw
@@ -167,8 +170,8 @@ public final class Codecs {
     }
 
     /**
-     * Returns a codec factory that rejects the types for which later releases of Muster added support. It is used where
-     * nodes with different releases must produce the same bytes.
+     * Returns a codec factory that accepts only the types that every Muster release can encode. It is used where nodes
+     * that run different releases must produce the same bytes.
      */
     public Codecs original() {
         Codecs made = original;
@@ -180,11 +183,12 @@ public final class Codecs {
     }
 
     /**
-     * Finds the state fields of a class and its superclasses. Unsupported fields appear in {@link
-     * ObjectState#problems}.
+     * Finds the fields of a class and its superclasses that hold replicated state. Those that cannot be encoded are
+     * listed in {@link ObjectState#problems}.
      *
-     * @param isState excludes fields such as injected ones; it is not called for static and transient fields
-     * @param where the location for messages; may be empty, since the fields name their class
+     * @param isState returns false for fields to exclude, such as injected ones; it is not called for static and
+     *     transient fields
+     * @param where a prefix for error messages; may be empty, since the messages name each field's class
      */
     public ObjectState of(Class<?> type, Predicate<Field> isState, String where) {
         return ObjectState.build(this, type, isState, where);

@@ -87,7 +87,10 @@ final class CollectionForms {
 
     private CollectionForms() {}
 
-    /** Writes the name of a collection's class and sort order if the decoder would otherwise create different ones. */
+    /**
+     * Writes a tag such as {@code TreeSet-reversed} before a collection's elements, so that decoding restores its class
+     * and sort order. Writes nothing if no tag is needed.
+     */
     static void begin(
             Packer out,
             Collection<Object> value,
@@ -102,7 +105,10 @@ final class CollectionForms {
         }
     }
 
-    /** Writes the name of a map's class and sort order if the decoder would otherwise create different ones. */
+    /**
+     * Writes a tag such as {@code TreeMap-reversed} before a map's entries, so that decoding restores its class and
+     * sort order. Writes nothing if no tag is needed.
+     */
     static void begin(
             Packer out,
             Map<Object, Object> value,
@@ -117,11 +123,11 @@ final class CollectionForms {
     }
 
     /**
-     * Checks whether a sorted collection or map in an argument, result or copy would lose its order when decoded.
-     * Returns null if it would not, or if the packer is set to ignore the loss.
+     * Returns the tag, such as {@code TreeSet-reversed}, that preserves the order of a sorted collection or map in an
+     * argument, result or copy. Returns null if decoding keeps the order anyway, or if the packer ignores sort orders.
      *
-     * <p>If the packer is set to keep sort orders and the comparator is a standard one, returns the tag to write before
-     * the elements, such as {@code TreeSet-reversed}. In all other cases, throws {@link NotEncodableException}.
+     * <p>A tag is possible only if the packer is set to keep sort orders and the comparator is a standard one. If a tag
+     * is needed but not possible, throws {@link NotEncodableException}.
      */
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
@@ -199,8 +205,8 @@ final class CollectionForms {
     }
 
     /**
-     * Reads a stored class name and returns an empty map of that class. Returns null if no name is stored or the class
-     * does not match the declared type.
+     * Reads the name of a map's concrete class, which may precede its entries, and returns an empty map of that class.
+     * Returns null if there is no name or the class is not assignable to {@code declared}.
      */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Map<Object, Object> map(Unpacker in, Class<?> declared, Shape<Object> keys) {

@@ -89,7 +89,10 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
-    /** Does nothing and returns true, because an unmodifiable collection in a final field needs no restoring. */
+    /**
+     * Leaves {@code kept}, a collection in a final field, unchanged and returns true for success. Decoding has already
+     * refilled it if it is modifiable, and an unmodifiable one needs no restoring.
+     */
     @Override
     public boolean move(Collection<Object> value, Collection<Object> kept) {
         return true;

@@ -51,8 +51,8 @@ final class Containers {
     static final Map<Class<?>, Kind<Map<Object, Object>>> MAPS = new HashMap<>();
 
     /**
-     * Whether a collection class is modifiable. It is false for {@code List.of()} and the like, which may be shared and
-     * some of which accept {@code clear} without an exception.
+     * Caches whether a collection class is modifiable; false for {@code List.of()} and the like, whose instances may be
+     * shared. Calling {@code clear} is no test, because some of them accept it without an exception.
      */
     private static final ClassValue<Boolean> MODIFIABLE = new ClassValue<>() {
         @Override
@@ -94,7 +94,7 @@ final class Containers {
         }
     };
 
-    /** A special property of a container type. */
+    /** A property of a collection or map type that affects its codec: it keeps an order, sorts, or forbids nulls. */
     enum Trait {
         /** The declared type defines an element order, so the digest depends on that order. */
         ORDERED,
@@ -105,9 +105,9 @@ final class Containers {
     }
 
     /**
-     * A supported container type.
+     * A supported collection or map type: how to create it, whether it keeps an order, and whether it allows nulls.
      *
-     * @param make creates an empty container, with the comparator of the field's own instance if there is one
+     * @param make creates an empty container from a comparator, which is that of the field's existing value, or null
      * @param type the class of the created container
      */
     record Kind<C>(

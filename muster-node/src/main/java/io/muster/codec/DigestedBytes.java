@@ -2,12 +2,15 @@ package io.muster.codec;
 
 /** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
 public abstract class DigestedBytes {
-    /** The minimum length for caching the digest. Hashing a shorter value is cheaper than a volatile write. */
+    /**
+     * The minimum length, in bytes, of an encoded value whose hash is cached. Hashing a shorter value is cheaper than a
+     * volatile write.
+     */
     private static final int CACHED_LENGTH_MIN = 64;
 
     private volatile long digest;
 
-    /** Creates a value whose digest is not known yet. */
+    /** Creates an instance with no cached hash of its encoded bytes yet. */
     protected DigestedBytes() {}
 
     final long digestOf(byte[] encoded) {

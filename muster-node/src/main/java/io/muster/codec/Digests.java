@@ -59,7 +59,10 @@ final class Digests {
         return sum;
     }
 
-    /** Returns {@code depth + 1}, and enforces the same depth limit as {@link Packer}. */
+    /**
+     * Returns {@code depth + 1}, the nesting depth for hashing a value's children. Throws if that exceeds the nesting
+     * limit of {@link Packer}.
+     */
     static int below(int depth) {
         if (depth >= Packer.DEPTH_MAX) {
             throw Packer.tooDeep();

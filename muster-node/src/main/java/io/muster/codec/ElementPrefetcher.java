@@ -17,9 +17,9 @@ final class ElementPrefetcher {
     private int begun;
 
     /**
-     * Creates a prefetcher for one collection.
+     * Creates a prefetcher that loads one collection's elements into the CPU cache before they are encoded.
      *
-     * @param places the number of objects; a map has two for each entry
+     * @param places the number of objects to prefetch; a map has two for each entry
      * @param sorted the number of elements or entries that {@link #sort} orders, or 0 to keep their order
      */
     ElementPrefetcher(long places, int sorted) {
@@ -37,9 +37,11 @@ final class ElementPrefetcher {
     }
 
     /**
-     * Reads each object of the current batch to bring it into the CPU cache, starts a new batch, and returns the number
-     * of objects read. The lengths of the strings are used to reserve space in {@code out}, because the JIT compiler
-     * would remove reads whose results are unused.
+     * Loads the collected elements into the CPU cache by reading them, starts a new batch, and returns how many were
+     * read.
+     *
+     * <p>The JIT compiler would remove reads whose results are unused. To prevent that, the lengths of string elements
+     * are used to reserve space in {@code out}.
      */
     int fetch(Packer out) {
         int chars = 0;
@@ -61,7 +63,10 @@ final class ElementPrefetcher {
         }
     }
 
-    /** Sorts the encoded elements, after the last one has been written. */
+    /**
+     * Sorts the collection's encoded elements within {@code out}, so that the bytes do not depend on iteration order.
+     * Call it after the last element has been written.
+     */
     void sort(Packer out) {
         if (begins.length > 1) {
             out.sort(begins);

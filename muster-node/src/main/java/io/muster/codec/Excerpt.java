@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * visits only what it shows, so a value may be huge or cyclic. Used by one thread, for one result.
  */
 public final class Excerpt {
-    /** The maximum number of elements that are shown of each collection in a command. */
+    /** The maximum number of elements shown per collection when a replicated command is displayed as JSON. */
     public static final int COMMAND_ELEMENTS = 100;
 
     private static final int CHARACTERS_MAX = 256 << 10;
@@ -45,7 +45,7 @@ public final class Excerpt {
         return "(" + count + " more)";
     }
 
-    /** Returns a command as JSON. */
+    /** Returns a replicated command as JSON for display, with large values shortened and sensitive ones masked. */
     public static <T> String ofCommand(TypeCodec<T> codec, @Nullable T command) {
         return json(new Excerpt(COMMAND_ELEMENTS).tree(codec.shape(), command));
     }
@@ -68,8 +68,8 @@ public final class Excerpt {
     }
 
     /**
-     * Converts a value to a truncated JSON tree. Pass a null shape if the value is already a tree with its secrets
-     * masked.
+     * Converts a value to a JSON tree for display, truncating it if it is large. {@code shape} is the codec of the
+     * value's type, or null if the value is already a JSON tree with its secrets masked.
      */
     @Nullable
     Object tree(@Nullable Shape<?> shape, @Nullable Object value) {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class FailureCopy {
     private FailureCopy() {}
 
-    /** Creates an exception with a constructor of a superclass. Fields of its subclasses are not initialized. */
+    /**
+     * Creates an exception of {@code type} by running only {@code inherited}, a constructor of a superclass. Fields
+     * declared below that superclass are not initialized.
+     */
     public static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
             throws ReflectiveOperationException {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
@@ -25,7 +28,10 @@ public final class FailureCopy {
         return (Throwable) constructor.newInstance(arguments);
     }
 
-    /** Returns a copy with the same fields and this message, or null if the class or the runtime does not allow it. */
+    /**
+     * Returns a copy of an exception with the same field values but the given message, or null if it cannot be copied
+     * by reflection.
+     */
     static @Nullable Throwable withMessage(Throwable original, @Nullable String message) {
         try {
             Throwable copy = construct(original.getClass(), Throwable.class.getConstructor(String.class), message);

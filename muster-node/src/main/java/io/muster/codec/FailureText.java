@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailureText {
     /**
-     * The size at which messages are truncated. Replicas keep each message in memory until the client acknowledges it.
+     * The size in UTF-8 bytes at which an exception's message is truncated. It is limited because replicas keep a
+     * failed write's exception in memory until the client acknowledges it.
      */
     static final int MESSAGE_BYTES_MAX = 8 << 10;
 

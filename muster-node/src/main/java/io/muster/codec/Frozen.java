@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Frozen implements StateWriter {
     /**
-     * The minimum number of elements for which a snapshot copies a collection's references and encodes them later.
-     * Encoding a smaller collection at once is just as fast.
+     * The minimum size of a collection whose encoding a snapshot defers, copying only the element references at first.
+     * Encoding a smaller collection immediately is as fast as copying it.
      */
     static final int ELEMENTS_MIN = 1 << 10;
     /**
-     * The maximum number of bytes that a capture encodes into memory. Beyond it, the capture is abandoned and the state
-     * is written directly to disk.
+     * The maximum number of bytes that are encoded into memory to capture the state for a background snapshot. If more
+     * are needed, the state is written directly to disk instead.
      */
     static final int BYTES_MAX = 8 << 20;
 
@@ -34,8 +34,8 @@ public final class Frozen implements StateWriter {
     private Frozen() {}
 
     /**
-     * Captures the state that the given function writes. Returns null if more than 8 MiB would have to be encoded
-     * immediately.
+     * Takes an in-memory snapshot of what {@code state} writes. Large collections of immutable elements are encoded
+     * later, and everything else now. Returns null if the part encoded now exceeds 8 MiB.
      *
      * @throws NotEncodableException if a value cannot be encoded
      */

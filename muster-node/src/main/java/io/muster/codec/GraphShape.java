@@ -7,7 +7,10 @@ import java.util.ServiceLoader;
 
 /** Encodes an {@link io.muster.ObjectGraph} field as the output of its serializer, split into an array of chunks. */
 record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
-    /** The size of a chunk. A serialized graph is split because one value is limited to {@link Packer#BYTES_MAX}. */
+    /**
+     * The size, in bytes, of the chunks into which a serialized object graph is split. It is split because one encoded
+     * byte array is limited to {@link Packer#BYTES_MAX}.
+     */
     private static final int CHUNK = 1 << 20;
 
     /**

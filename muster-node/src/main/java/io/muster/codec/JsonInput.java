@@ -104,8 +104,8 @@ final class JsonInput {
     }
 
     /**
-     * Converts a JSON object to member values. A missing member takes its value from {@code made}, a newly constructed
-     * instance, which is null for a record.
+     * Converts a JSON object to the field values of a class or record. A field that the JSON omits takes its value from
+     * {@code made}, a newly constructed instance. For a record, {@code made} is null.
      */
     private static @Nullable Object[] members(Members members, Object tree, @Nullable Object made, String path) {
         if (!(tree instanceof Map<?, ?> given)) {

@@ -29,7 +29,7 @@ final class JsonLibraries {
      */
     private final Map<Class<?>, JsonBinding> made = new HashMap<>();
 
-    /** A conversion that may throw whatever a library throws. */
+    /** A conversion to or from JSON that calls a JSON library, and so may throw any exception. */
     private interface Conversion<A, R> {
         R apply(A value, Type type) throws Exception;
     }
@@ -47,7 +47,10 @@ final class JsonLibraries {
         }
     }
 
-    /** Returns whether a class is a JSON tree of JSON-P or Jackson, which needs no annotation. */
+    /**
+     * Returns whether a class is a JSON-P value or a Jackson {@code JsonNode}. Such classes are stored as JSON even
+     * without {@code @StoredAsJson}.
+     */
     static boolean isTree(Class<?> type) {
         return type.getPackageName().equals("jakarta.json") ? jsonValue(type) : jsonNode(type) != null;
     }

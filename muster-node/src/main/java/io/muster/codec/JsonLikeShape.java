@@ -59,7 +59,7 @@ final class JsonLikeShape implements Shape<Object> {
         return in.skips(TAGS[NULL]) && in.nil();
     }
 
-    /** Reads a {@code BigInteger} if one is next. */
+    /** Reads the next value if it is a {@code BigInteger}. Otherwise, returns null and consumes nothing. */
     static @Nullable BigInteger readBigInteger(Unpacker in) {
         return in.skips(TAGS[BIG_INTEGER]) ? new BigInteger(in.binary()) : null;
     }

@@ -116,7 +116,10 @@ final class JsonMembers {
         }
     }
 
-    /** Returns the name of a field, and the names that annotations on it or on its getter give it. */
+    /**
+     * Returns the names that a field may have in JSON: its Java name, and any given by Jackson or JSON-B annotations on
+     * the field or its getter.
+     */
     private static List<String> names(Field field) {
         List<String> names = new ArrayList<>(List.of(field.getName()));
         Stream<Method> getters = Stream.of(field.getDeclaringClass().getDeclaredMethods())

@@ -86,7 +86,8 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
     }
 
     /**
-     * Returns a JSON tree with its object members and sets sorted. For a digest, it also strips trailing zeros from
+     * Returns a copy of a JSON tree in which properties are sorted by name and the elements of sets are sorted. {@code
+     * set} is true if the tree itself represents a set. If {@code forDigest} is true, trailing zeros are stripped from
      * numbers, because a JSON library may drop them.
      */
     private @Nullable Object canonical(@Nullable Object tree, boolean set, boolean forDigest) {

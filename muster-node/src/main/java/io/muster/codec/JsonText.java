@@ -46,7 +46,10 @@ public final class JsonText {
         return value;
     }
 
-    /** Parses a number of bounded size, or throws {@link NumberFormatException}. */
+    /**
+     * Parses a decimal number. Throws {@link NumberFormatException} if the text is invalid, or if its length or the
+     * magnitude of its scale exceeds {@code DIGITS_MAX}.
+     */
     static BigDecimal decimal(String text) {
         BigDecimal number = text.length() > DIGITS_MAX ? null : new BigDecimal(text);
         if (number == null || number.scale() > DIGITS_MAX || number.scale() < -DIGITS_MAX) {
@@ -55,7 +58,10 @@ public final class JsonText {
         return number;
     }
 
-    /** Returns a tree as compact JSON. NaN, infinities and objects of other classes are written as strings. */
+    /**
+     * Formats a tree of maps, lists, strings, booleans and numbers as compact JSON. NaN, infinities and objects of any
+     * other class are written as strings.
+     */
     static String write(@Nullable Object tree) {
         StringBuilder out = new StringBuilder();
         write(out, tree);

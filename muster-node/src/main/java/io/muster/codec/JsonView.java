@@ -21,8 +21,8 @@ final class JsonView {
     static final String TYPE = "@type";
 
     /**
-     * The name of the JSON property that holds the value of a sealed type's subclass if that value is not a JSON
-     * object, as for an enum constant.
+     * The name of the JSON property that wraps a value of a sealed type. It is used only for values that are not
+     * themselves JSON objects, such as enum constants.
      */
     static final String VALUE = "@value";
 
@@ -101,8 +101,9 @@ final class JsonView {
     }
 
     /**
-     * Copies a JSON tree, replacing the values of sensitive members with {@code "***"}. A member is sensitive if {@code
-     * own} or this view's masks match its name. If {@code hidden} is true, the whole tree is replaced.
+     * Copies a JSON tree, replacing the values of sensitive properties with {@code "***"}. A property is sensitive if
+     * its name is listed in {@code own} or in the masks that this view was created with. If {@code hidden} is true, the
+     * whole tree is replaced.
      */
     private @Nullable Object masked(@Nullable Object tree, Masks own, boolean hidden) {
         Object shown = tree;

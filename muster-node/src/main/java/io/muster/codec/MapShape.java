@@ -93,7 +93,10 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
-    /** Does nothing and returns true, because an unmodifiable map in a final field needs no restoring. */
+    /**
+     * Leaves {@code kept}, a map in a final field, unchanged and returns true for success. Decoding has already
+     * refilled it if it is modifiable, and an unmodifiable one needs no restoring.
+     */
     @Override
     public boolean move(Map<Object, Object> value, Map<Object, Object> kept) {
         return true;

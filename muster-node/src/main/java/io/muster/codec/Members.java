@@ -17,10 +17,16 @@ final class Members {
     private final Member[] list;
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    /** The policy for stored members that the class no longer has; null to skip them silently, as for exceptions. */
+    /**
+     * Decides how decoding treats stored fields that the class no longer has. If null, they are skipped silently, as
+     * they are for exception classes.
+     */
     private final @Nullable RemovedMembers removed;
 
-    /** The indexes of the {@link Added} members, which are not encoded while they have their default value. */
+    /**
+     * The indexes of the fields that were added after a release, as marked by {@link Added}. Such a field is not
+     * encoded while it has its default value.
+     */
     private final BitSet added;
 
     /** A field or record component, with its names, its accessors and the encoder of its type. */
@@ -99,7 +105,8 @@ final class Members {
     /**
      * Encodes the fields or record components of {@code target} as a map from name to value.
      *
-     * @param initial a newly constructed instance, which shows the collections that the decoder will refill, or null
+     * @param initial a newly constructed instance, or null; it tells the encoder which collections the constructor will
+     *     create during decoding
      */
     void write(Packer out, Object target, @Nullable Object initial) {
         Member[] present = present(target);
@@ -133,7 +140,10 @@ final class Members {
         return Arrays.copyOf(present, count);
     }
 
-    /** Returns a digest that ignores the order of members, which may differ between JVMs and versions. */
+    /**
+     * Returns a hash of the field names and values of {@code target}. It ignores the order of the fields, which may
+     * differ between JVMs and versions.
+     */
     long digest(Object target, int depth) {
         int below = Digests.below(depth);
         long sum = 0;

@@ -31,15 +31,19 @@ record Names(String current, List<String> accepted) {
         return of(type.getSimpleName(), type);
     }
 
-    /** Returns the name that is encoded and digested: the first {@link Formerly} name, or else the current name. */
+    /**
+     * Returns the name used in encoded data and state hashes: the first name in the {@link Formerly} annotation, or the
+     * current name if there is none.
+     */
     String stored() {
         return accepted.getFirst();
     }
 
     /**
-     * Reports {@link Formerly} names that are invalid or ambiguous. The caller checks for duplicate current names.
+     * Reports to the builder each former name, given by {@link Formerly}, that is invalid or clashes with another name
+     * in {@code siblings}. The caller checks for duplicate current names.
      *
-     * @param dropped the names whose values are discarded
+     * @param dropped the names listed in {@code @Dropped}, which must no longer be in use
      */
     static void check(Collection<Names> siblings, Set<String> dropped, ShapeBuilder builder, Place place) {
         Map<String, String> owners = new HashMap<>();

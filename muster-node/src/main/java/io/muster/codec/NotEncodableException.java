@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NotEncodableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** The length beyond which a path is not extended, because a cyclic value would repeat it up to the depth limit. */
+    /**
+     * The length beyond which no more field names are added to the path in the error message. For a cyclic value, the
+     * path would otherwise repeat the same names up to the nesting limit.
+     */
     private static final int PATH_MAX = 300;
 
     private final String path;
@@ -21,7 +24,7 @@ public final class NotEncodableException extends RuntimeException {
     private final String advice;
 
     /**
-     * Creates an exception.
+     * Creates an exception that says which type or value cannot be encoded, why, and how to fix it.
      *
      * @param path the location, such as {@code Stock.receive: parameter order: Order.lines: List<Object>}
      * @param reason what is wrong
@@ -64,7 +67,10 @@ public final class NotEncodableException extends RuntimeException {
         return new NotEncodableException(path.isEmpty() ? place : place + ": " + path, reason, advice, getCause());
     }
 
-    /** Returns the location of the value, outermost part first. */
+    /**
+     * Returns the path to the type or value that cannot be encoded, such as {@code Stock.receive: parameter order:
+     * Order.lines}.
+     */
     public String path() {
         return path;
     }

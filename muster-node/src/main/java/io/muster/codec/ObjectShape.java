@@ -9,12 +9,15 @@ final class ObjectShape implements Shape<Object> {
     private Members members;
     private Access.Factory factory;
     /**
-     * An unmodified new instance of the class, which shows the encoder the collections that the constructor will create
-     * during decoding. It is created on first use; racing threads may each create one.
+     * A newly constructed instance of the class, never modified. The encoder inspects it to learn which collections the
+     * constructor will create during decoding. Null until first use; racing threads may each create one.
      */
     private volatile @Nullable Object sample;
 
-    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
+    /**
+     * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
+     * let the fields of a recursive type refer to this codec.
+     */
     ObjectShape(Class<?> type) {
         this.type = type;
         members = new Members(type.getSimpleName(), List.of(), null);
@@ -45,7 +48,10 @@ final class ObjectShape implements Shape<Object> {
         return known;
     }
 
-    /** Rejects subclasses, including generated proxies, which would silently be decoded as the declared class. */
+    /**
+     * Throws {@link NotEncodableException} unless the class of {@code value} is exactly {@code type}. An instance of a
+     * subclass, such as a generated proxy, would silently be decoded as {@code type}.
+     */
     static void checkClass(Class<?> type, Object value) {
         if (value.getClass() != type) {
             throw new NotEncodableException(
@@ -62,8 +68,9 @@ final class ObjectShape implements Shape<Object> {
     }
 
     /**
-     * Returns whether a field holds a sorted collection whose order must be checked. The check needs a newly
-     * constructed instance, because decoding keeps only a comparator that the constructor supplies.
+     * Returns whether encoding {@code value} needs a newly constructed instance to compare sort orders with. That is so
+     * if a field holds a sorted collection and the packer checks sort orders. The comparison is needed because decoding
+     * keeps only a comparator that the constructor supplies.
      */
     private boolean needsSample(Packer out, Object value) {
         for (int i = 0; i < members.count() && out.sortOrders() != SortOrders.Policy.IGNORE; i++) {

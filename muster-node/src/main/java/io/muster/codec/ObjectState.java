@@ -81,12 +81,12 @@ public final class ObjectState {
         return new ObjectState(type, fields, problems);
     }
 
-    /** Returns the fields that can be encoded, sorted by stored id. */
+    /** Returns the state fields that can be encoded, sorted by the ids under which they appear in snapshots. */
     public List<StateField> fields() {
         return fields;
     }
 
-    /** Returns the problems of the fields that cannot be encoded. */
+    /** Returns the reasons why fields of this class cannot be encoded, or an empty list if all of them can. */
     public List<CodecProblem> problems() {
         return problems;
     }

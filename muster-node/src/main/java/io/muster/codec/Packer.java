@@ -26,8 +26,9 @@ public final class Packer {
     /** The maximum nesting depth of arrays and maps. The limit also stops the encoding of cyclic values. */
     public static final int DEPTH_MAX = 64;
     /**
-     * The maximum size of an encoded value. Shared references are written repeatedly, so a small graph may become
-     * large. In a stream the limit applies to each string and byte array instead.
+     * The maximum size of an encoded value, in bytes. Even a small object graph may reach it, because an object is
+     * written once for each reference to it. When writing to a stream, the limit applies to each string and byte array
+     * instead.
      */
     public static final int BYTES_MAX = 64 << 20;
 
@@ -39,7 +40,10 @@ public final class Packer {
     private static final VarHandle LONG = view(long[].class);
 
     private final @Nullable OutputStream sink;
-    /** Receives the parts whose encoding is deferred; null if everything is encoded immediately. */
+    /**
+     * The snapshot being captured, which collects large collections to encode later; null if everything is encoded
+     * immediately.
+     */
     private final @Nullable Frozen frozen;
 
     private byte[] buffer;
@@ -98,7 +102,10 @@ public final class Packer {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** Makes collections that are written from now on record their concrete class, as snapshots require. */
+    /**
+     * Makes this packer tag collections with their concrete class from now on, so that a snapshot restores the same
+     * classes.
+     */
     public void beExact() {
         exact = true;
     }
@@ -116,20 +123,21 @@ public final class Packer {
     }
 
     /**
-     * Makes unordered collections sort their elements by encoded bytes, so that the output depends on neither their
-     * history nor the JVM. Has no effect on a stream.
+     * Makes this packer write the elements of unordered collections sorted by their encoded bytes, so that the output
+     * depends on neither insertion order nor the JVM. Has no effect if the packer writes to a stream.
      */
     void beSorted() {
         sorted = sink == null;
     }
 
-    /** Returns whether unordered collections sort their elements. */
+    /** Returns whether this packer writes the elements of unordered collections sorted by their encoded bytes. */
     boolean sorts() {
         return sorted;
     }
 
     /**
-     * Sorts the encoded elements at the given buffer offsets by their bytes. The last element ends at {@link #size}.
+     * Sorts already encoded elements in the buffer by comparing their bytes. {@code begins} holds the start offset of
+     * each element; the last element ends at {@link #size}.
      */
     void sort(int[] begins) {
         int first = begins[0];
@@ -164,7 +172,10 @@ public final class Packer {
         }
     }
 
-    /** Defers writing the content until {@link Frozen#write} runs. Call it only if {@link #canWait} returned true. */
+    /**
+     * Defers part of a snapshot: {@code content} encodes it at the current position when {@link Frozen#write} writes
+     * the snapshot out. Call this only if {@link #canWait} returned true.
+     */
     void later(Consumer<Packer> content) {
         flush();
         int here = depth;
@@ -188,7 +199,7 @@ public final class Packer {
         }
     }
 
-    /** Writes nil. */
+    /** Writes the MessagePack nil value, which represents null. */
     public void nil() {
         put(0xc0);
     }
@@ -365,7 +376,7 @@ public final class Packer {
         }
     }
 
-    /** Closes the container opened last. */
+    /** Marks the end of the innermost array or map being written, after its last element. */
     public void end() {
         depth--;
     }

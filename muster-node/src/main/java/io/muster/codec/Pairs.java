@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A cheap point-in-time copy of a map's keys and values that supports only iteration. */
 final class Pairs extends AbstractMap<Object, Object> {
-    /** Alternating keys and values. */
+    /** The entries of the copied map, with each key followed by its value. */
     private final @Nullable Object[] content;
 
     private Pairs(@Nullable Object[] content) {

@@ -19,7 +19,10 @@ final class RecordShape implements Shape<Object> {
     private Members members;
     private Access.Factory factory;
 
-    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
+    /**
+     * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
+     * let the fields of a recursive type refer to this codec.
+     */
     RecordShape(Class<?> type) {
         this.type = type;
         name = type.getSimpleName();

@@ -39,7 +39,10 @@ public final class ReleaseFingerprint {
 
     private ReleaseFingerprint() {}
 
-    /** Returns the fingerprint of a state machine or bean class, which is equal wherever the class files are equal. */
+    /**
+     * Returns a hash of the class files of a state machine or bean and of the application types that it uses. Nodes
+     * with the same class files get the same hash.
+     */
     public static long of(Class<?> type) {
         return KNOWN.get(type);
     }

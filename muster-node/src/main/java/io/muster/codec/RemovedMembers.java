@@ -38,8 +38,8 @@ final class RemovedMembers {
     }
 
     /**
-     * Adds the name of a stored member that the class lacks to {@code unknown}, unless {@link Dropped} names it or the
-     * list is full.
+     * Adds to {@code unknown} the name of a field that is in the encoded data but not in the class. Does nothing if a
+     * {@link Dropped} annotation lists the name, or if the list has reached its size limit.
      */
     void collect(String name, List<String> unknown) {
         if (!dropped.contains(name) && unknown.size() < NAMES_MAX) {
@@ -48,10 +48,11 @@ final class RemovedMembers {
     }
 
     /**
-     * Warns about stored members that the class no longer has, or rejects the data if they may have been renamed.
+     * Warns about stored fields that the class no longer has. If the class also has fields that the data lacks, rejects
+     * the data instead, because a field may have been renamed.
      *
-     * @param unknown the stored members that the class lacks
-     * @param added the members of the class that the stored data lacks
+     * @param unknown the stored fields that the class lacks
+     * @param added the fields of the class that the stored data lacks
      * @throws MalformedValueException if neither list is empty
      */
     void check(Unpacker in, List<String> unknown, List<String> added) {

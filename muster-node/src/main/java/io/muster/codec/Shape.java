@@ -71,8 +71,8 @@ interface Shape<T> {
     }
 
     /**
-     * Copies the content of {@code value} into {@code kept}, the object in a final field, and returns false if that is
-     * not possible.
+     * Copies the content of {@code value} into {@code kept}, an object that cannot be replaced because a final field
+     * holds it. Returns false if the content cannot be copied in place.
      */
     default boolean move(T value, T kept) {
         return false;

@@ -31,15 +31,18 @@ final class ShapeBuilder {
             "Declare a record, an enum, a sealed interface or a final class instead, or "
                     + UnsupportedTypes.ALTERNATIVES;
 
-    /** The placeholder for an unsupported type, which lets the builder find further problems. */
+    /**
+     * The placeholder codec for an unsupported type. It lets the builder continue and report all unsupported types at
+     * once.
+     */
     private static final Shape<Object> BROKEN = Scalars.NOTHING;
 
     private final Map<Resolved, Shape<?>> known;
     private final Map<Class<?>, Shape<Object>> foreign;
     /**
-     * The shapes (per-type encoders) that this builder has created for classes. They are cached so that a recursive
-     * class can refer to its own shape. Shapes of other types are rebuilt at each use, so that a problem is reported
-     * for every place where it occurs.
+     * The codecs that this builder has created for application classes, cached so that a recursive class can refer to
+     * its own codec. Codecs of other types, such as collections, are rebuilt at each use, so that an unsupported type
+     * is reported everywhere it occurs.
      */
     private final Map<Resolved, Shape<?>> fresh = new HashMap<>();
 
@@ -86,7 +89,7 @@ final class ShapeBuilder {
         return problems;
     }
 
-    /** Registers a shape before it is complete, so that a recursive type can refer to it. */
+    /** Registers a type's codec before it is fully built, so that the fields of a recursive type can refer to it. */
     void share(Resolved type, Shape<?> shape) {
         fresh.put(type, shape);
     }

@@ -22,15 +22,15 @@ final class SortOrders {
     /** What a {@link Packer} does with a sorted collection whose comparator would be lost in decoding. */
     enum Policy {
         /**
-         * Writes the elements and accepts the loss of order. Used for command results, whose bytes must be the same in
-         * every release.
+         * Encodes a sorted collection even if decoding will lose its order. Used for command results, whose bytes must
+         * be the same in every Muster release.
          */
         IGNORE,
         /** Rejects a collection that would lose its sort order, by throwing {@link NotEncodableException}. */
         REFUSE,
         /**
-         * Records the collection's class and comparator if they are standard ones, and otherwise throws. Used only for
-         * copies within this JVM.
+         * Preserves a sorted collection's order by encoding its class and comparator, and throws if either is a custom
+         * one. Used only to copy values within this JVM.
          */
         KEEP
     }

@@ -61,9 +61,9 @@ public final class StateField {
     }
 
     /**
-     * Writes the value of the field.
+     * Encodes the value that this field has in {@code instance}.
      *
-     * @param initial the field's initial value, which the decoder will refill
+     * @param initial the object that the field held after construction, into which decoding restores the content
      */
     void write(Packer out, Object instance, @Nullable Object initial) {
         codec.write(out, getter.get(instance), initial);

@@ -16,7 +16,10 @@ final class SumShape implements Shape<Object> {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Variant(byte[] packedName, long digest, Shape<Object> shape) {}
 
-    /** Creates a shape that is unusable until {@link #complete} is called. The two steps allow recursive types. */
+    /**
+     * Creates the codec of a sealed type, which is unusable until {@link #complete} supplies its subclasses. The two
+     * steps let a recursive subclass refer to this codec.
+     */
     SumShape(Class<?> type) {
         name = type.getSimpleName();
     }

@@ -159,8 +159,8 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Copies the content of a decoded value into {@code kept}, the object in a final field. Returns false if that is
-     * not possible.
+     * Copies the content of a decoded value into {@code kept}, an object that cannot be replaced because a final field
+     * holds it. Returns false if the content cannot be copied in place.
      */
     boolean move(T value, T kept) {
         return shape.move(value, kept);
@@ -200,9 +200,10 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Returns an encoded value as compact JSON, with {@code "***"} for each sensitive member.
+     * Returns an encoded value as compact JSON, with {@code "***"} in place of each sensitive field's value.
      *
-     * @param sensitive members to mask besides the annotated ones, from {@link #sensitiveFields} of any version
+     * @param sensitive the fields to mask in addition to the annotated ones, as returned by {@link #sensitiveFields}
+     *     for any version of the type
      * @throws MalformedValueException if the bytes are not a value of this type
      */
     public String toJson(byte[] encoded, Set<String> sensitive) {

@@ -28,7 +28,10 @@ public final class Unpacker {
 
     private final @Nullable InputStream source;
     private byte[] bytes;
-    /** The offset of {@code bytes[0]} in the input; negative if the input begins inside the array. */
+    /**
+     * The amount to add to an index into {@code bytes} to get the position in the input. It is negative if the input
+     * starts at a nonzero offset of the array.
+     */
     private long origin;
 
     private int end;
@@ -41,12 +44,12 @@ public final class Unpacker {
     private boolean watchesOrder;
     private boolean reordered;
 
-    /** Reads a whole array without copying it. */
+    /** Creates an unpacker that reads a whole array without copying it. */
     public Unpacker(byte[] bytes) {
         this(bytes, 0, bytes.length);
     }
 
-    /** Reads a range of an array without copying it. */
+    /** Creates an unpacker that reads a range of an array without copying it. */
     public Unpacker(byte[] bytes, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, bytes.length);
         this.source = null;
@@ -56,7 +59,10 @@ public final class Unpacker {
         this.end = offset + length;
     }
 
-    /** Reads a stream through a buffer. Its failures are thrown as {@link java.io.UncheckedIOException}. */
+    /**
+     * Creates an unpacker that reads a stream through a buffer. I/O errors are thrown as {@link
+     * java.io.UncheckedIOException}.
+     */
     public Unpacker(InputStream source) {
         this.source = source;
         this.bytes = new byte[Packer.STREAM_BUFFER];
@@ -112,7 +118,7 @@ public final class Unpacker {
         return exact;
     }
 
-    /** Throws if any bytes follow the value. */
+    /** Checks that all input has been read, and throws {@link MalformedValueException} if bytes remain. */
     public void finish() {
         if (has(1)) {
             throw malformed(remaining() + " bytes follow the value");
@@ -196,7 +202,7 @@ public final class Unpacker {
         };
     }
 
-    /** Reads an integer within bounds. */
+    /** Reads an integer, and rejects it as malformed unless it is between {@code min} and {@code max}, inclusive. */
     public int integer(int min, int max) {
         long value = integer();
         if (value < min || value > max) {
@@ -326,7 +332,7 @@ public final class Unpacker {
         return count;
     }
 
-    /** Closes the container opened last. */
+    /** Marks the end of the innermost array or map being read, after its last element. */
     public void end() {
         depth--;
     }

@@ -24,7 +24,10 @@ public final class UntypedJson {
     private static final String BASE64 = "base64:";
     private static final int UUID_BYTES = 16;
 
-    /** The lowest epoch second (in 2001) for which a pair of numbers is displayed as an instant. */
+    /**
+     * The lowest epoch second (in 2001) that is taken for a timestamp. Without type information, a pair of numbers is
+     * displayed as an {@code Instant} only if it looks like plausible seconds and nanoseconds.
+     */
     private static final long SECONDS_MIN = 1_000_000_000L;
 
     private static final long SECONDS_MAX = 4_102_444_800L;
@@ -50,9 +53,10 @@ public final class UntypedJson {
     }
 
     /**
-     * Returns the arguments of a method as a JSON array. Malformed bytes give a JSON string that says so.
+     * Returns a method's encoded arguments as a JSON array. If the bytes are malformed, returns a JSON string that
+     * calls them unreadable.
      *
-     * @param where the name under which the codec of the arguments was built
+     * @param where the method's name, as it was passed when its {@code ArgumentsCodec} was built
      * @param encoded what {@link ArgumentsCodec#encode} returned
      * @param sensitive the members and parameters to mask, from {@link ArgumentsCodec#sensitiveFields}
      */

@@ -128,7 +128,10 @@ public final class Discovery {
         return failure;
     }
 
-    /** Returns the metrics by name, which any thread may read. */
+    /**
+     * Returns the gauges for the numbers of known addresses, lookups and failed lookups, by metric name. Any thread may
+     * read them.
+     */
     public Map<String, LongSupplier> gauges() {
         return Map.of(
                 "muster_discovery_addresses",

@@ -86,7 +86,10 @@ public final class DiscoverySource implements AutoCloseable {
         return new DeploymentRejectedException(List.of("MUSTER-0732 " + PREFIX + problem));
     }
 
-    /** Returns a new poller of this source, or null if the node has no discovery. */
+    /**
+     * Creates a {@link Discovery} that polls the configured source of peer addresses, or returns null if no usable
+     * source is configured.
+     */
     public @Nullable Discovery open(Resolver resolver, Runnable whenAnswered) {
         Duration pause = config.peers().pollInterval();
         Duration local = pause.compareTo(LOCAL_PAUSE) < 0 ? pause : LOCAL_PAUSE;

@@ -44,7 +44,10 @@ final class MulticastDiscovery implements PeerDiscovery, AutoCloseable {
     private volatile boolean closed;
     private long joinedAt;
 
-    /** Checks the settings without opening a socket; {@code interfaceName} may be empty. */
+    /**
+     * Creates a discovery for a multicast group and validates its addresses, without opening a socket. If {@code
+     * interfaceName} is empty, the network interface is chosen from {@code nodeHost}.
+     */
     MulticastDiscovery(InetSocketAddress group, String nodeHost, String interfaceName, LongSupplier nanoClock)
             throws IOException {
         this.group = group;

@@ -26,7 +26,10 @@ final class SrvDiscovery implements PeerDiscovery {
     private final String name;
     private final String server;
 
-    /** Creates a discovery that asks the given name server, or those of the system if it is empty. */
+    /**
+     * Creates a discovery that looks up the SRV records of {@code name} at the DNS server {@code server}. If {@code
+     * server} is empty, the system's DNS servers are used.
+     */
     SrvDiscovery(String name, String server) {
         this.name = name;
         this.server = server;

@@ -40,7 +40,7 @@ public final class Der {
 
     private Der() {}
 
-    /** Returns an element with the given tag and the concatenated contents. */
+    /** Returns a DER element: the tag, the length, and the concatenated contents. */
     public static byte[] element(int tag, byte[]... contents) {
         int length = Arrays.stream(contents).mapToInt(content -> content.length).sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -109,7 +109,10 @@ final class KeyFiles {
         }
     }
 
-    /** Returns the trusted certificate entries of a store, which excludes the chains of its keys. */
+    /**
+     * Returns the trusted CA certificates in a key store, and throws if there are none. Certificate chains that belong
+     * to its private keys are not included.
+     */
     static List<X509Certificate> trusted(CredentialFile file, KeyStore store) throws GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {

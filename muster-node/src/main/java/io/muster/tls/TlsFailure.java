@@ -12,7 +12,7 @@ public final class TlsFailure extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int CAUSES_MAX = 16;
 
-    /** The cause of a failure. */
+    /** The reasons why a TLS connection can fail. */
     public enum Kind {
         /** The peer does not use TLS. */
         PLAIN,
@@ -28,13 +28,13 @@ public final class TlsFailure extends IOException {
 
     private final Kind kind;
 
-    /** Creates a failure with a text for the log. */
+    /** Creates an exception for a TLS failure of the given kind, with a message that is meant to be logged. */
     public TlsFailure(Kind kind, String text) {
         super(text);
         this.kind = kind;
     }
 
-    /** Returns the cause of the failure. */
+    /** Returns the category of this TLS failure, such as an untrusted or expired certificate. */
     public Kind kind() {
         return kind;
     }

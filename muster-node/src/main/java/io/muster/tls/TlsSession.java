@@ -53,9 +53,10 @@ public final class TlsSession {
     private volatile boolean closed;
 
     /**
-     * Creates a session.
+     * Creates the TLS session of one socket, without starting its handshake.
      *
-     * @param expected null on the accepting side; otherwise the id of the dialled node, or empty if it is unknown
+     * @param expected the node id that the peer of an outbound connection must have, or empty if it is unknown; null
+     *     for an inbound connection
      * @param whenComputed called on another thread when a background handshake task has finished; the owner must then
      *     call {@code read} to continue the handshake
      */
@@ -220,8 +221,8 @@ public final class TlsSession {
     }
 
     /**
-     * Verifies the peer at the end of the handshake. The trust manager does not suffice, because a resumed session
-     * skips it and the credentials may have changed.
+     * Verifies the peer's certificate at the end of the TLS handshake. The trust manager's check is not enough: a
+     * resumed session skips it, although the trusted certificates may have changed since.
      */
     private void authenticate() throws IOException {
         X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
@@ -251,7 +252,7 @@ public final class TlsSession {
         }
     }
 
-    /** Checks that the authenticated peer may use a node id. */
+    /** Checks that the peer's certificate allows it to use the node id that it claims. */
     public void checkNodeId(String nodeId) throws TlsFailure {
         checkName(Objects.requireNonNull(peer)[0], nodeId);
     }
@@ -298,7 +299,7 @@ public final class TlsSession {
         }
     }
 
-    /** Writes encrypted bytes; returns whether none are left. */
+    /** Writes as many pending encrypted bytes as the socket accepts, and returns true if all of them were written. */
     public boolean flush() throws IOException {
         if (hasUnsent()) {
             try {

@@ -108,9 +108,11 @@ final class Acceptor implements SelectionHandler {
     }
 
     /**
-     * Makes room for a new connection if the limit on pending handshakes is reached, for its address or in total, by
-     * closing the oldest such connection. Refusing the new connection instead would let idle clients lock members out.
-     * Members finish their handshake quickly, so theirs is rarely the oldest.
+     * Closes the oldest connection with an unfinished handshake if there are too many of those, from {@code address} or
+     * in total. This makes room for a new connection.
+     *
+     * <p>Refusing the new connection instead would let idle clients lock cluster members out. A member finishes its
+     * handshake quickly, so its connection is rarely the oldest.
      */
     private void evictUnidentified(InetAddress address) {
         LinkBounds bounds = table.config.bounds();
@@ -129,7 +131,10 @@ final class Acceptor implements SelectionHandler {
         }
     }
 
-    /** Stops accepting for a moment. Without file descriptors, accept would fail in a busy loop. */
+    /**
+     * Briefly stops accepting connections after {@code accept} has failed. Otherwise, a process that is out of file
+     * descriptors would retry in a busy loop.
+     */
     private void pause(IOException e) {
         table.stats.add(TransportStats.Counter.ACCEPT_FAILURES, 1);
         log.cannotAccept(String.valueOf(e.getMessage()), table.now);
@@ -139,7 +144,10 @@ final class Acceptor implements SelectionHandler {
         table.wakeAt(pausedUntil);
     }
 
-    /** Resumes accepting after a pause, and returns the time of the next check. */
+    /**
+     * Resumes accepting connections if the pause after a failed {@code accept} is over. Returns the nanosecond time at
+     * which to call this method again.
+     */
     long onTimer() {
         if (paused && table.now - pausedUntil >= 0) {
             paused = false;

@@ -9,7 +9,10 @@ import java.io.IOException;
 public final class CannotListenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose message names the address and the configuration key. */
+    /**
+     * Creates an exception for an address that could not be bound. Its message advises changing {@code
+     * muster.node.port}.
+     */
     public CannotListenException(String host, int port, IOException cause) {
         super(
                 "MUSTER-0390 cannot listen on " + host + ":" + port + " (" + cause.getMessage()

@@ -18,7 +18,10 @@ final class Dial {
     private int failures;
     private boolean plainAttempt;
 
-    /** The earliest time of the next attempt, or the deadline of a running lookup. */
+    /**
+     * The earliest nanosecond time of the next connection attempt. While a DNS lookup runs, it is that lookup's
+     * deadline instead.
+     */
     long notBefore;
 
     /** Whether the current connection attempt is waiting for a DNS lookup. */
@@ -72,7 +75,7 @@ final class Dial {
         return known.isEmpty() ? null : known.get(Math.floorMod(turn++, known.size()));
     }
 
-    /** Counts a failure and returns how many there were in a row. */
+    /** Counts a failed or lost connection, and returns the number of consecutive failures. */
     int failed() {
         return ++failures;
     }

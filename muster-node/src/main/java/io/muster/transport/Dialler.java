@@ -52,7 +52,7 @@ final class Dialler {
     /**
      * The host name resolver and its completion callback.
      *
-     * @param resolver may block
+     * @param resolver resolves host names; may block
      * @param whenResolved called from another thread with every answer
      */
     record Lookups(Resolver resolver, Runnable whenResolved) {}
@@ -167,7 +167,10 @@ final class Dialler {
         }
     }
 
-    /** Starts the back-off after a connection has ended or could not be established. */
+    /**
+     * Schedules the next connection attempt after a randomized back-off. Called when an outbound connection has ended
+     * or could not be established.
+     */
     void failed(Dial dial, DisconnectReason reason) {
         dial.link = null;
         LinkTiming timing = table.config.timing();
@@ -184,7 +187,10 @@ final class Dialler {
         table.wakeAt(dial.notBefore);
     }
 
-    /** Redials immediately without TLS. Called if TLS is optional and the peer has not answered with it. */
+    /**
+     * Schedules an immediate connection attempt without TLS. Called if TLS is optional and the peer did not answer the
+     * TLS handshake.
+     */
     void fallBack(Dial dial) {
         dial.link = null;
         dial.fallBack();
@@ -192,7 +198,7 @@ final class Dialler {
         table.wakeAt(table.now);
     }
 
-    /** Records a successful handshake. */
+    /** Resets the retry back-off of an outbound connection after its handshake has succeeded. */
     void succeeded(Dial dial) {
         dial.succeeded();
     }

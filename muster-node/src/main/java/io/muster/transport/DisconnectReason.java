@@ -18,11 +18,14 @@ public enum DisconnectReason {
     RESET(301, true),
     /** MUSTER-0302: nothing arrived in time, or a large frame stalled. The peer hangs or the network path is down. */
     IDLE(302, true),
-    /** MUSTER-0303: a newer connection for the same peer and lane replaced it, for example after a restart. */
+    /**
+     * MUSTER-0303: the connection was replaced by a newer one of the same type with the same peer, for example after a
+     * restart.
+     */
     REPLACED(303, false),
     /** MUSTER-0304: a node is shutting down. */
     STOPPING(304, true),
-    /** MUSTER-0305: the peer is no longer in the address book. */
+    /** MUSTER-0305: the peer has been removed from the list of peers. */
     REMOVED(305, false),
     /** MUSTER-0306: nothing listens at the address, or there is no route. */
     UNREACHABLE(306, true),
@@ -45,7 +48,7 @@ public enum DisconnectReason {
     NO_COMMON_VERSION(313, false),
     /** MUSTER-0314: the peer has a different {@code muster.cluster.name} or cluster id. */
     WRONG_CLUSTER(314, false),
-    /** MUSTER-0315: the peer is not in the address book. */
+    /** MUSTER-0315: the connecting node is not in the accepting node's list of peers. */
     UNKNOWN_MEMBER(315, false),
     /** MUSTER-0316: an unexpected node answers at this address. */
     WRONG_NODE(316, false),
@@ -53,7 +56,10 @@ public enum DisconnectReason {
     DUPLICATE_ID(317, false),
     /** MUSTER-0318: the applications on the two nodes define different sets of replicated commands. */
     WRONG_SCHEMA(318, false),
-    /** MUSTER-0319: too many connections in total, in the handshake, or from one address. */
+    /**
+     * MUSTER-0319: a connection limit is reached: on all connections, on unfinished handshakes, or on connections from
+     * one address.
+     */
     TOO_MANY(319, false),
     /**
      * MUSTER-0320: the wrong node opened the connection. Of two members, only the one whose node id has the smaller
@@ -71,7 +77,7 @@ public enum DisconnectReason {
     GIVEN_UP(323, false),
     /** MUSTER-0330: the bytes are not a valid frame. */
     BAD_FRAME(330, false),
-    /** MUSTER-0331: a frame, entry or text exceeds its limit. */
+    /** MUSTER-0331: a received frame, or a log entry or text in it, exceeds its size limit. */
     TOO_LARGE(331, false),
     /** MUSTER-0332: the term is higher than any correct peer can have reached. */
     ABSURD_TERM(332, false),
@@ -85,9 +91,13 @@ public enum DisconnectReason {
     WRONG_CERTIFICATE(336, false),
     /** MUSTER-0337: the bytes are not valid TLS 1.3, or the TLS handshake exceeds a limit. */
     TLS_FAILED(337, false),
-    /** MUSTER-0728: the peer has no ticket, or an authenticator did not accept it. */
+    /**
+     * MUSTER-0728: the peer presented no authentication ticket (a credential such as a JWT), or its ticket was refused.
+     */
     TICKET_REFUSED(728, false),
-    /** MUSTER-0729: the ticket of a connected peer has expired or was revoked. */
+    /**
+     * MUSTER-0729: a connected peer's authentication ticket (a credential such as a JWT) has expired or was revoked.
+     */
     TICKET_EXPIRED(729, false);
 
     private final int code;
@@ -118,7 +128,7 @@ public enum DisconnectReason {
         return evidence;
     }
 
-    /** Returns whether the rejection has a cause that will not go away by itself. */
+    /** Returns whether this reason will not go away by retrying the connection, as with a misconfiguration. */
     boolean isPersistent() {
         return switch (this) {
             case BAD_MAGIC,

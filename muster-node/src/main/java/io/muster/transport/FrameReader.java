@@ -21,7 +21,7 @@ final class FrameReader {
     /** The buffer size of an established connection. */
     private static final int STANDARD_BYTES = 64 << 10;
 
-    /** The result of checking the magic bytes. */
+    /** The result of checking the magic bytes, the fixed prefix with which every connection must start. */
     enum Magic {
         COMPLETE,
         INCOMPLETE,
@@ -152,7 +152,10 @@ final class FrameReader {
         return frame.flip();
     }
 
-    /** Compacts the buffer to make space for the rest of a frame, and returns null. */
+    /**
+     * Compacts the receive buffer to make space for the rest of a partly received frame. Always returns null, which the
+     * caller returns to mean that no complete frame is available.
+     */
     private @Nullable ByteBuffer incomplete() {
         if (start > 0) {
             buffer.flip().position(start);
@@ -172,7 +175,10 @@ final class FrameReader {
         }
     }
 
-    /** Releases all memory. The reader must not be used afterwards. */
+    /**
+     * Discards any partly received large frame and returns its memory to the budget that all connections share. The
+     * reader must not be used afterwards.
+     */
     void close() {
         large = null;
         starved = false;

@@ -16,10 +16,10 @@ public interface HandshakePolicy {
     record Refusal(DisconnectReason reason, String text) {}
 
     /**
-     * Returns the description of this node to send in a handshake.
+     * Returns the description of this node's data directory and role to send in a handshake.
      *
-     * @param peer the key of the expected peer, or 0
-     * @param theirs the peer's hello, or null if it has not arrived yet
+     * @param peer the hash of the expected peer's node id, or 0 if it is unknown
+     * @param theirs the peer's handshake message, or null if it has not arrived yet
      */
     default HandshakeInfo info(long peer, @Nullable Hello theirs) {
         return HandshakeInfo.NONE;
@@ -43,9 +43,9 @@ public interface HandshakePolicy {
     default void unknown(Hello theirs) {}
 
     /**
-     * Reports that a peer has closed a connection with a reason.
+     * Called when a peer closes a connection and sends its reason for doing so.
      *
-     * @param peer the key of the peer, or 0 if it is unknown
+     * @param peer the hash of the peer's node id, or 0 if it is unknown
      */
     default void dismissed(DisconnectReason reason, String text, long peer) {}
 

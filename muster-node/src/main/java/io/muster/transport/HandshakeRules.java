@@ -89,8 +89,8 @@ final class HandshakeRules {
     }
 
     /**
-     * Strips quotes and a trailing comment from a cluster name, so that names can be compared. A node with existing
-     * data may still send the unstripped name under which it stored that data.
+     * Strips quotes and a trailing {@code #} comment from a cluster name before it is compared. A peer may still send
+     * such a name if its data directory was created with it.
      */
     private static String plain(String clusterName) {
         return clusterName

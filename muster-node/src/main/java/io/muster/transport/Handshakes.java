@@ -38,7 +38,10 @@ final class Handshakes {
         this.later = later;
     }
 
-    /** Sends the hello of the dialling side once the socket is connected. */
+    /**
+     * Sends the HELLO message that starts the handshake on a newly connected outbound socket. Does nothing for an
+     * inbound connection.
+     */
     void open(Link link) {
         Dial dial = link.dial();
         if (dial != null) {
@@ -70,8 +73,8 @@ final class Handshakes {
     }
 
     /**
-     * Validates the peer's HELLO or HELLO_OK message, and rejects or establishes the connection. A connection that only
-     * asks for a node's identity is completed without being established.
+     * Validates the peer's HELLO or HELLO_OK message, and rejects or establishes the connection. A connection opened
+     * only to learn a node's identity ends with the handshake instead of being established.
      */
     void hello(Link link, FrameKind kind, Hello theirs) {
         Dial dial = link.dial();

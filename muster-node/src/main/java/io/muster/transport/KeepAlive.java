@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the traffic of one {@link Link} to decide when to send a ping and when the peer has timed out. */
 final class KeepAlive {
     /**
-     * The time that a large frame is allowed for each of its bytes, which corresponds to 256 KiB/s. The frame must
-     * arrive within the idle timeout plus its length times this value.
+     * The nanoseconds allowed per byte for receiving a large frame, which amounts to a minimum rate of 256 KiB/s. The
+     * idle timeout is added to the total.
      */
     private static final long BYTE_NANOS = 1_000_000_000L >> 18;
 
@@ -21,7 +21,10 @@ final class KeepAlive {
     /** The length of the large frame that is being received, or 0 if there is none. */
     private int frameBytes;
 
-    /** The deadline of the large frame that is being received, which holds memory that other links may need. */
+    /**
+     * The nanosecond time by which the large frame being received must be complete. The time is limited because the
+     * frame holds memory that other connections may need.
+     */
     private long frameDeadline;
 
     KeepAlive(LinkTable table) {
@@ -44,7 +47,10 @@ final class KeepAlive {
         sentAt = table.now;
     }
 
-    /** Starts the deadline for a partly received large frame of this length, unless it is already running. */
+    /**
+     * Sets the deadline by which a partly received large frame of {@code bytes} bytes must be complete. Repeated calls
+     * with the same length do not extend it.
+     */
     void awaitFrame(int bytes) {
         if (bytes != frameBytes) {
             frameBytes = bytes;

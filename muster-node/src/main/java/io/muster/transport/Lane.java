@@ -26,7 +26,10 @@ public enum Lane {
         return code;
     }
 
-    /** Returns the family of frames that this lane carries in addition to handshake, ping and goodbye frames. */
+    /**
+     * Returns the category of frames that this type of connection carries in addition to handshake, ping and goodbye
+     * frames.
+     */
     FrameKind.Family family() {
         return family;
     }

@@ -64,10 +64,10 @@ final class Link implements SelectionHandler {
     private int peerFrameBytes;
 
     /**
-     * Creates a link that takes ownership of a registered socket channel.
+     * Creates a connection that takes ownership of a socket channel that is registered with the selector.
      *
      * @param key the channel's selection key, to which this link attaches itself
-     * @param dial null if the connection was accepted
+     * @param dial the target and retry state of an outbound connection, or null for an inbound one
      */
     Link(LinkTable table, LinkEvents events, SelectionKey key, InetAddress remoteAddress, @Nullable Dial dial) {
         this.table = table;
@@ -158,7 +158,7 @@ final class Link implements SelectionHandler {
         connected();
     }
 
-    /** Starts the deadline of the handshake after a successful connect. */
+    /** Begins the handshake and starts its timeout, once the TCP connection is open. */
     void connected() {
         state = State.GREETING;
         deadline = table.now + table.config.timing().handshake().toNanos();
@@ -167,7 +167,10 @@ final class Link implements SelectionHandler {
         open();
     }
 
-    /** Queues the protocol's magic bytes, and starts the handshake if this node dialled. */
+    /**
+     * Queues the magic bytes with which every connection starts, and begins the handshake if this is an outbound
+     * connection.
+     */
     void open() {
         outbox.reserve(WireVersion.MAGIC_BYTES).putLong(WireVersion.MAGIC);
         scheduleFlush();
@@ -201,7 +204,9 @@ final class Link implements SelectionHandler {
         return outbox.reserve(bytes);
     }
 
-    /** Schedules the queued bytes for the next flush. */
+    /**
+     * Marks this connection as having queued bytes, so that the transport writes them to the socket at its next flush.
+     */
     void scheduleFlush() {
         if (!dirty) {
             dirty = true;
@@ -275,7 +280,7 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Ends the link after a failure of the socket or of TLS. */
+    /** Closes this connection after a socket or TLS error. */
     void fail(IOException e) {
         String text = LinkFrames.printable(String.valueOf(e.getMessage()));
         if (e instanceof TlsFailure failure && channel.isPlain()) {
@@ -432,7 +437,10 @@ final class Link implements SelectionHandler {
         drain(reason, text);
     }
 
-    /** Lets the peer read the queued bytes, and then closes the link. */
+    /**
+     * Starts a graceful close: this connection sends its queued bytes and gives the peer a short time to read them
+     * before the socket closes.
+     */
     void drain(DisconnectReason reason, String text) {
         boolean established = state == State.UP;
         pause(false);

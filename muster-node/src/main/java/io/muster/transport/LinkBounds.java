@@ -14,7 +14,7 @@ import io.muster.wire.FrameLimits;
  */
 public record LinkBounds(
         int frameBytes, int entryBytes, int outboxBytes, int connections, int greeting, int greetingPerAddress) {
-    /** The default limits. */
+    /** The default limits on frame sizes, buffered bytes and the number of connections. */
     public static final LinkBounds DEFAULT =
             new LinkBounds(FrameLimits.FRAME_BYTES_MAX, 8 << 20, 16 << 20, 1000, 64, 16);
 

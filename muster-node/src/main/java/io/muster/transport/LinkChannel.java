@@ -30,10 +30,10 @@ final class LinkChannel implements WritableByteChannel {
     private @Nullable TlsSession tls;
 
     /**
-     * Creates the channel of a registered socket.
+     * Creates the byte stream, plain or TLS, of a socket that is registered with the selector.
      *
-     * @param dial null if the connection was accepted
-     * @param whenComputed called on another thread when the handshake can continue
+     * @param dial the target and retry state of an outbound connection, or null for an inbound one
+     * @param whenComputed called on another thread when a background task of the TLS handshake has finished
      */
     LinkChannel(SelectionKey key, @Nullable TransportSecurity security, @Nullable Dial dial, Runnable whenComputed) {
         this.socket = (SocketChannel) key.channel();
@@ -75,7 +75,10 @@ final class LinkChannel implements WritableByteChannel {
         return awaitsPeer && security != null && security.allowsPlain();
     }
 
-    /** Returns whether a read can make progress although the selector reports nothing. */
+    /**
+     * Returns whether the TLS layer holds received bytes that can be read even if the selector does not report the
+     * socket as readable.
+     */
     boolean hasBuffered() {
         return tls != null && tls.hasBuffered();
     }

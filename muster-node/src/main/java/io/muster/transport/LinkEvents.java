@@ -17,6 +17,6 @@ interface LinkEvents {
     /** Called for each Raft message or call that is received on an established link. */
     void onFrame(Link link, ByteBuffer frame);
 
-    /** Reports, once, that the link has ended. */
+    /** Called once when a connection ends. {@code established} is true if it had completed its handshake. */
     void onEnd(Link link, DisconnectReason reason, String text, boolean established);
 }

@@ -48,7 +48,7 @@ final class LinkLog {
                 now);
     }
 
-    /** Logs a difference in configuration that is allowed but rarely intended. */
+    /** Warns that a peer's configuration differs from this node's in a way that is allowed but rarely intended. */
     void differs(String who, String text, long now) {
         write(Level.WARNING, "MUSTER-0340", "configuration of " + who + " differs: " + text, who + text, now);
     }

@@ -28,7 +28,7 @@ final class LinkTable {
      * high terms, and are replaced when it changes.
      */
     FrameLimits limits;
-    /** The time of the current poll. */
+    /** The current time in nanoseconds, as last read by the transport's poll loop. */
     long now;
 
     private final Runnable wakeup;
@@ -112,7 +112,7 @@ final class LinkTable {
         return null;
     }
 
-    /** Remembers that a link has bytes to write. */
+    /** Adds a connection to those that have buffered bytes waiting to be written to their sockets. */
     void markDirty(Link link) {
         dirty.add(link);
     }
@@ -143,7 +143,7 @@ final class LinkTable {
         return Math.max(0, wakeAt - now);
     }
 
-    /** Handles the deadlines of all links. */
+    /** Handles the due pings and timeouts of all connections, and checks for changed TLS credentials. */
     void runTimers() {
         wakeAt = now + FAR_NANOS;
         for (Link link : all()) {
@@ -192,7 +192,7 @@ final class LinkTable {
         }
     }
 
-    /** Counts the established links without TLS. */
+    /** Updates the statistic that counts the established connections without TLS. */
     private void countPlain() {
         stats.plain((int) links.stream()
                 .filter(link -> link.isUp() && link.channel().isPlain())
@@ -209,7 +209,10 @@ final class LinkTable {
         resumedAt = now;
     }
 
-    /** Records that a link has started or stopped waiting for memory for a large frame. */
+    /**
+     * Records that a connection has started ({@code waits} is true) or stopped waiting for the memory to receive a
+     * large frame.
+     */
     void paused(boolean waits) {
         paused += waits ? 1 : -1;
         stats.add(TransportStats.Counter.PAUSED, waits ? 1 : 0);

@@ -22,7 +22,10 @@ public record LinkTiming(
     /** The default timeouts and intervals. */
     public static final LinkTiming DEFAULT = of(Duration.ofMillis(300), Duration.ofSeconds(3), Duration.ofSeconds(2));
 
-    /** Checks that the durations are positive and consistent with each other. */
+    /**
+     * Checks that the durations are positive, that the ping interval is below the idle timeout, and that the minimum
+     * back-off does not exceed the maximum.
+     */
     public LinkTiming {
         boolean positive =
                 isPositive(heartbeat) && isPositive(connect) && isPositive(handshake) && isPositive(backoffMin);

@@ -25,7 +25,10 @@ public record LocalNode(
         }
     }
 
-    /** Creates the identity of a node whose cluster was never recovered by force. */
+    /**
+     * Creates the identity of a node with no former cluster ids, which only a forced recovery of the cluster leaves
+     * behind.
+     */
     public LocalNode(String nodeId, ClusterId cluster, String clusterName, long incarnation, long schema) {
         this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
     }

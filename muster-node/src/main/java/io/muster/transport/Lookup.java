@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lookup<T> {
     /**
-     * The blocking operation.
+     * A blocking operation, such as a DNS query or a file read, that a lookup runs on its own thread.
      *
      * @param <T> the result type
      */
     @FunctionalInterface
     public interface Query<T> {
         /**
-         * Performs the lookup. It may block, and never runs on the transport thread.
+         * Performs a blocking query, such as a DNS lookup or a file read, and returns its results. It never runs on the
+         * transport thread.
          *
          * @throws IOException if the lookup fails
          */
@@ -36,7 +37,7 @@ public final class Lookup<T> {
     }
 
     /**
-     * Starts a lookup.
+     * Starts running a blocking query, such as a DNS lookup, on a new thread, and returns a handle to its result.
      *
      * @param whenDone called on the lookup's thread when the result is available
      */

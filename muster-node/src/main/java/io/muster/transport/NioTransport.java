@@ -45,7 +45,9 @@ public final class NioTransport implements Transport {
     private final Acceptor acceptor;
     private final LinkLog log;
     private final long ownKey;
-    /** Events that have not been passed to the receiver yet. */
+    /**
+     * The transport events, such as connects and disconnects, that {@link #poll} has not yet delivered to its receiver.
+     */
     private final Queue<Consumer<Receiver>> pendingEvents = new ArrayDeque<>();
 
     private final AtomicBoolean sleeping = new AtomicBoolean();
@@ -53,7 +55,7 @@ public final class NioTransport implements Transport {
     private volatile boolean resolved;
     private boolean claimed;
     private boolean closed;
-    /** The receiver of the current poll; null between polls. */
+    /** The callback to which the running {@link #poll} delivers messages and events; null between polls. */
     private @Nullable Receiver receiver;
 
     private NioTransport(
@@ -248,7 +250,11 @@ public final class NioTransport implements Transport {
         return true;
     }
 
-    /** Returns the link that can queue a frame of this size, or counts a drop and returns null. */
+    /**
+     * Returns the connection on which to send a frame of {@code bytes} bytes to the peer with the given key. If the
+     * peer is not connected, the frame is too large or the send buffer is full, counts the frame as dropped and returns
+     * null.
+     */
     private @Nullable Link writableLink(long key, Lane lane, int bytes) {
         Link link = up(key, lane);
         if (link == null) {

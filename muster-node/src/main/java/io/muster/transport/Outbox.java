@@ -18,12 +18,13 @@ final class Outbox {
     /** The minimum size of the direct send buffer that is allocated when the initial buffer becomes too small. */
     private static final int STANDARD_BYTES = 64 << 10;
     /**
-     * The largest buffer that is kept indefinitely. A larger one is released once it has not been needed for a while.
+     * The largest send buffer size that is kept indefinitely. A larger buffer is replaced by a small one once its
+     * capacity has not been needed for a while.
      */
     private static final int RETAINED_BYTES_MAX = 2 << 20;
     /**
-     * The number of consecutive small flushes before a large buffer is released. The delay avoids frequent allocation
-     * of direct memory, which only a garbage collection frees.
+     * The number of consecutive flushes of little data after which an enlarged send buffer is replaced by a small one.
+     * The delay avoids frequent allocation of direct memory, which only a garbage collection frees.
      */
     private static final int SHRINK_AFTER_FLUSHES = 64;
 
@@ -41,12 +42,18 @@ final class Outbox {
         return pending() == 0;
     }
 
-    /** Returns whether a frame may be added. An empty outbox takes any size, so that every frame can be sent. */
+    /**
+     * Returns whether a frame of {@code bytes} bytes can be added without the unsent bytes exceeding {@code bound}. An
+     * empty buffer accepts a frame of any size, so that every frame can be sent.
+     */
     boolean fits(int bytes, int bound) {
         return isEmpty() || bytes <= bound - pending();
     }
 
-    /** Returns a buffer with space for a frame, which the caller writes at the position. */
+    /**
+     * Returns the send buffer, after making room for {@code bytes} more bytes. The caller writes a frame at the
+     * buffer's position.
+     */
     ByteBuffer reserve(int bytes) {
         if (buffer.remaining() < bytes) {
             int needed = Math.addExact(pending(), bytes);

@@ -64,9 +64,11 @@ final class Peer {
     }
 
     /**
-     * Returns whether two running processes appear to use this peer's node id. That is the case if a process that was
-     * already replaced connects again while its replacement is still connected. Admitting it would let the two displace
-     * each other forever. {@code theirs} is the id that the connecting process chose at its start.
+     * Returns whether two running processes appear to use this peer's node id. {@code theirs} identifies the connecting
+     * process, and changes at each restart.
+     *
+     * <p>The result is true if that process was replaced by another one that is still connected. Admitting it would let
+     * the two displace each other forever.
      */
     boolean isDuplicateProcess(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
@@ -74,8 +76,8 @@ final class Peer {
     }
 
     /**
-     * Returns whether the peer has an open connection from a process whose id (incarnation) differs from {@code
-     * theirs}.
+     * Returns whether this peer is connected with an incarnation other than {@code theirs}. An incarnation is a process
+     * id that changes at each restart.
      */
     boolean isConnectedAsOther(long theirs) {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;

@@ -135,7 +135,8 @@ final class TicketExchange {
     }
 
     /**
-     * Processes the results of ticket checks, expiries and renewals on all links, and returns the time of the next run.
+     * Handles verified, expired and renewed authentication credentials on all connections. Returns the nanosecond time
+     * at which to call this method again.
      */
     long onTimer() {
         int unverified = 0;
@@ -175,8 +176,9 @@ final class TicketExchange {
     }
 
     /**
-     * Closes a link and returns false if the peer's credentials (tickets) were refused and authentication is required.
-     * Otherwise returns true, after logging the reason if the peer's newest credentials are invalid.
+     * Returns whether a connection may stay open, given the verdict on the peer's credentials. If they were refused and
+     * authentication is required, closes it and returns false. Invalid credentials that do not close the connection are
+     * logged.
      */
     private boolean tolerates(Link link, TicketHolder peer, @Nullable Verdict verdict) {
         if (verdict instanceof Refused refused && authentication.isRequired()) {

@@ -11,11 +11,12 @@ import java.util.List;
  */
 public interface Transport extends AutoCloseable {
     /**
-     * Flushes the queued frames, waits for bytes, delivers them, dials, accepts, and handles all deadlines. Returns
-     * after at least one event, after a {@link #wakeup()}, or at the timeout.
+     * Runs one round of network I/O: sends queued frames, waits for and delivers incoming messages, opens and accepts
+     * connections, and handles timeouts. Returns after at least one event, after a {@link #wakeup()}, or when {@code
+     * timeoutNanos} has passed.
      *
      * @param timeoutNanos how long to wait at most; 0 or less does not wait
-     * @param receiver gets everything that happened, in order, on this thread
+     * @param receiver receives the messages and connection events, in order, on the calling thread
      */
     void poll(long timeoutNanos, Receiver receiver);
 
@@ -25,7 +26,10 @@ public interface Transport extends AutoCloseable {
      */
     boolean send(Message message);
 
-    /** Queues a call for a peer. Returns false and drops it if the peer is not connected or its send buffer is full. */
+    /**
+     * Queues a non-Raft message, such as a forwarded write or snapshot chunk, for a peer. Returns false and drops it if
+     * the peer is not connected or the connection's send buffer is full.
+     */
     boolean send(long peer, Call call);
 
     /** Returns whether the connection for Raft messages to a peer is established. */

@@ -49,7 +49,7 @@ public record TransportConfig(
         this(host, port, node, timing, bounds, HandshakePolicy.OPEN, null);
     }
 
-    /** Creates a configuration with the default timing and bounds. */
+    /** Creates a configuration with the default timeouts, size limits and connection limits. */
     public static TransportConfig of(String host, int port, LocalNode node) {
         return new TransportConfig(host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT);
     }

@@ -22,21 +22,21 @@ public final class TransportStats {
         MESSAGES_IN,
         /** Raft messages queued for sending. */
         MESSAGES_OUT,
-        /** Calls received. */
+        /** The number of non-Raft messages received, such as forwarded writes and snapshot chunks. */
         CALLS_IN,
-        /** Calls queued for sending. */
+        /** The number of non-Raft messages queued for sending, such as forwarded writes and snapshot chunks. */
         CALLS_OUT,
         /** Bytes read. */
         BYTES_IN,
         /** Bytes written. */
         BYTES_OUT,
-        /** Writes to a socket. */
+        /** The number of socket write calls. */
         WRITES,
-        /** Messages and calls dropped because there was no connection. */
+        /** The number of outgoing messages, Raft or other, dropped because the peer was not connected. */
         DROPPED_UNCONNECTED,
-        /** Messages and calls dropped because the peer's send buffer was full. */
+        /** The number of outgoing messages, Raft or other, dropped because the connection's send buffer was full. */
         DROPPED_FULL,
-        /** Messages and calls dropped because they exceed the peer's frame size limit. */
+        /** The number of outgoing messages, Raft or other, dropped because they exceed the peer's frame size limit. */
         DROPPED_TOO_LARGE,
         /** Times that reading from a connection was paused because the memory for large frames was exhausted. */
         PAUSED,

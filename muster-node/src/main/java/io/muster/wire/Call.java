@@ -14,16 +14,17 @@ public sealed interface Call
     long token();
 
     /**
-     * A write forwarded to the leader. If it is resent after a lost connection, its payload has the same command id, so
-     * it is not applied twice. A connection delivers it at most once, so a rejection means that this attempt had no
-     * effect.
+     * A write forwarded to the leader.
      *
-     * @param timeoutMillis how long the asking node still waits; not negative
+     * <p>A write that is resent after a lost connection keeps its command id, so it is not applied twice. Each attempt
+     * is delivered at most once, so a rejection means that the attempt had no effect.
+     *
+     * @param timeoutMillis how much longer the forwarding node will wait for the reply; not negative
      * @param entryKind code of {@link io.muster.raft.EntryKind}
      * @param payload the complete payload of the entry
      */
     record Propose(int group, long token, int timeoutMillis, int entryKind, Payload payload) implements Call {
-        /** Checks that the timeout and the entry kind are in range. */
+        /** Checks that the timeout is not negative and that the entry kind fits in an unsigned byte. */
         public Propose {
             if (timeoutMillis < 0 || entryKind < 0 || entryKind > 0xFF) {
                 throw new IllegalArgumentException(
@@ -48,7 +49,7 @@ public sealed interface Call
         /** The outcome is unknown, because the entry may have been appended to the log. */
         public static final int UNKNOWN = 2;
 
-        /** Checks that the outcome and the index are in range. */
+        /** Checks that the outcome is one of this record's constants and that the log index is not negative. */
         public Reply {
             if (outcome < APPLIED || outcome > UNKNOWN || index < 0) {
                 throw new IllegalArgumentException("reply with outcome=" + outcome + " index=" + index);
@@ -57,13 +58,13 @@ public sealed interface Call
     }
 
     /**
-     * A request for a snapshot chunk. The receiver of a snapshot pulls it, so it controls the flow and can resume from
-     * another node or after a restart.
+     * A request for one chunk of a snapshot. Snapshots are pulled rather than pushed, so that the downloading node
+     * controls the pace and can resume from another node or after a restart.
      *
-     * @param token the download id, which is the same in all its requests
+     * @param token the download id, shared by all requests of one download
      * @param last the last entry that the snapshot covers; a term of 0 instead asks which snapshot is the {@link
      *     #newest}
-     * @param offset the offset of the chunk in the content
+     * @param offset the byte offset of the chunk in the snapshot
      * @param bytes the chunk length, at most {@link SnapshotPiece#BYTES_MAX}; only the last chunk is shorter
      */
     record SnapshotAsk(int group, long token, EntryId last, long offset, int bytes) implements Call {
@@ -93,10 +94,11 @@ public sealed interface Call
     }
 
     /**
-     * A response that names the snapshot that a node can serve now.
+     * The response to a query for a node's newest snapshot. It identifies the snapshot that can be downloaded from that
+     * node now.
      *
      * @param token copied from the request
-     * @param mark the last entry and members of the snapshot
+     * @param mark the last log entry that the snapshot covers, and the group's members at that entry
      */
     record SnapshotHeld(int group, long token, SnapshotMark mark) implements Call {}
 
@@ -105,14 +107,18 @@ public sealed interface Call
      *
      * @param token copied from the request
      * @param found whether the sender has the snapshot; if not, the remaining fields are zero or empty
-     * @param total bytes of the whole content
-     * @param checksum CRC32C of the whole content: with the total, it tells whether two nodes hold the same bytes
+     * @param total the size of the whole snapshot in bytes
+     * @param checksum the CRC32C of the whole snapshot; with {@code total}, it tells whether two nodes hold the same
+     *     bytes
      * @param offset copied from the request
-     * @param payload the bytes; none if the offset is at the end or behind it
+     * @param payload the chunk's bytes; empty if the offset is at or beyond the end of the snapshot
      */
     record SnapshotPiece(int group, long token, boolean found, long total, int checksum, long offset, Payload payload)
             implements Call {
-        /** The maximum chunk size, which limits the delay of other calls on the same connection. */
+        /**
+         * The maximum size of a snapshot chunk. It limits how long a chunk can delay other messages on the same
+         * connection.
+         */
         public static final int BYTES_MAX = 1 << 20;
 
         /** Checks that the chunk lies within the snapshot. */

@@ -9,10 +9,10 @@ import java.util.Arrays;
  * that announced them in their {@link HandshakeInfo}.
  */
 public sealed interface DirectCall extends Call {
-    /** The longest topic, in bytes of UTF-8. */
+    /** The maximum length, in UTF-8 bytes, of a topic, which is the name that selects a request's handler. */
     int TOPIC_BYTES_MAX = 255;
 
-    /** The longest body of a request or response. */
+    /** The maximum size, in bytes, of the body of a direct node-to-node request or response. */
     int BODY_BYTES_MAX = 1 << 20;
 
     @Override
@@ -21,9 +21,10 @@ public sealed interface DirectCall extends Call {
     }
 
     /**
-     * A request for the handler of a topic.
+     * A node-to-node request that bypasses the Raft log. Its topic is a name that selects the handler on the receiving
+     * node.
      *
-     * @param timeoutMillis how long the sender still waits
+     * @param timeoutMillis how much longer the sender will wait for the response
      * @param topicBytes the length of the topic at the start of the payload
      * @param payload the topic, followed by the body
      */
@@ -43,7 +44,7 @@ public sealed interface DirectCall extends Call {
                     && bytes - topicBytes <= BODY_BYTES_MAX;
         }
 
-        /** Creates a request with a copy of the body. */
+        /** Creates a request for the remote handler that is registered under {@code topic}. The body is copied. */
         public static Request of(long token, int timeoutMillis, String topic, byte[] body) {
             byte[] name = topic.getBytes(StandardCharsets.UTF_8);
             byte[] both = Arrays.copyOf(name, name.length + body.length);
@@ -51,14 +52,14 @@ public sealed interface DirectCall extends Call {
             return new Request(token, timeoutMillis, name.length, Payload.wrap(both));
         }
 
-        /** Returns the topic. */
+        /** Returns the topic, the name that selects this request's handler on the receiving node. */
         public String topic() {
             byte[] name = new byte[topicBytes];
             payload.asBuffer().get(name);
             return new String(name, StandardCharsets.UTF_8);
         }
 
-        /** Returns a copy of the body. */
+        /** Returns a copy of the request's body, which is passed to the handler on the receiving node. */
         public byte[] body() {
             byte[] body = new byte[payload.size() - topicBytes];
             payload.asBuffer().get(topicBytes, body);
@@ -67,17 +68,17 @@ public sealed interface DirectCall extends Call {
     }
 
     /**
-     * The response to a request.
+     * The response to a node-to-node request that bypasses the Raft log.
      *
      * @param token copied from the request
      * @param status one of the constants of this class
-     * @param payload the result, or the text of a failure
+     * @param payload the handler's result, or an error message
      */
     record Response(long token, int status, Payload payload) implements DirectCall {
         /** The status of a successful request. The payload is the handler's result. */
         public static final int OK = 0;
 
-        /** The topic has no handler. */
+        /** The response status that means that the receiving node has no handler for the request's topic. */
         public static final int NOT_SERVED = 1;
 
         /**
@@ -86,7 +87,7 @@ public sealed interface DirectCall extends Call {
          */
         public static final int OVERLOADED = 2;
 
-        /** The handler was called and failed. */
+        /** The response status that means that the receiving node's handler ran and failed. */
         public static final int FAILED = 3;
 
         /** Checks that the status and the payload size are in range. */

@@ -63,7 +63,8 @@ public final class FrameCodec {
     }
 
     /**
-     * Writes a call at the position of a buffer and advances it.
+     * Encodes a non-Raft message, such as a forwarded write, as a frame at the buffer's position, and advances the
+     * position.
      *
      * @param target big-endian buffer with {@link #sizeOf(Call)} bytes left
      */

@@ -6,7 +6,7 @@ public final class FrameException extends RuntimeException {
 
     /** What is wrong with a frame. */
     public enum Reason {
-        /** The frame ends before its header or its payload does, or bytes follow it. */
+        /** The frame's header or payload is truncated, or extra bytes follow the frame. */
         WRONG_LENGTH,
         /** The frame or one of its parts exceeds a size limit. */
         TOO_LARGE,
@@ -26,7 +26,7 @@ public final class FrameException extends RuntimeException {
          * A log entry in an append frame is damaged or out of order, belongs to another group, or has an unknown type.
          */
         BAD_RECORD,
-        /** The map of a handshake lacks a key, or has an invalid value. */
+        /** A handshake message lacks a required field or has an invalid value. */
         BAD_HELLO
     }
 

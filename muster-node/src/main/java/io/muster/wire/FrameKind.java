@@ -42,21 +42,30 @@ public enum FrameKind {
     RESTING_HEARTBEAT(0x19, Family.MESSAGE, Body.NONE, 8, 8, 8),
     /** A {@link #HEARTBEAT_REPLY} that agrees to stop heartbeats while the group is idle. It has the same header. */
     RESTING_REPLY(0x1A, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Requests a pre-vote. Header: round, last index, last term. */
+    /**
+     * Requests a pre-vote. Header: a request id that the reply echoes, and the index and term of the candidate's last
+     * log entry.
+     */
     PRE_VOTE(0x20, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Requests a vote. Header: round, last index, last term. */
+    /**
+     * Requests a vote. Header: a request id that the reply echoes, and the index and term of the candidate's last log
+     * entry.
+     */
     VOTE(0x21, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Answers {@link #PRE_VOTE}. Header: round, granted. */
+    /** Answers {@link #PRE_VOTE}. Header: the id of the request, and whether the pre-vote is granted. */
     PRE_VOTE_REPLY(0x22, Family.MESSAGE, Body.NONE, 8, 1),
-    /** Answers {@link #VOTE}. Header: round, granted. */
+    /** Answers {@link #VOTE}. Header: the id of the request, and whether the vote is granted. */
     VOTE_REPLY(0x23, Family.MESSAGE, Body.NONE, 8, 1),
-    /** Requests a vote during a leadership transfer. Header: election round, last log index, last log term. */
+    /** Requests a vote during a leadership transfer. It has the same header as {@link #VOTE}. */
     ASKED_VOTE(0x24, Family.MESSAGE, Body.NONE, 8, 8, 8),
-    /** Tells the target of a leadership transfer to campaign. Header: last index, last term. */
+    /**
+     * Tells the target of a leadership transfer to start an election. Header: the index and term of the leader's last
+     * log entry.
+     */
     TIMEOUT_NOW(0x25, Family.MESSAGE, Body.NONE, 8, 8),
     /** Requests a read index from the leader. Header: read id. */
     READ_INDEX(0x30, Family.MESSAGE, Body.NONE, 8),
-    /** Answers {@link #READ_INDEX}. Header: read id, granted, index. */
+    /** Answers {@link #READ_INDEX}. Header: the id of the read, whether the request is granted, and the read index. */
     READ_INDEX_REPLY(0x31, Family.MESSAGE, Body.NONE, 8, 1, 8),
     /** A {@link #READ_INDEX} that the leader may answer from its lease. Header: read id. */
     LEASE_INDEX(0x32, Family.MESSAGE, Body.NONE, 8),
@@ -74,7 +83,10 @@ public enum FrameKind {
      * offset. Body: the chunk.
      */
     SNAPSHOT_PIECE(0x51, Family.CALL, Body.BYTES, 8, 1, 8, 4, 8),
-    /** Offers a snapshot. Header: request id, last index, last term. Body: the snapshot's membership. */
+    /**
+     * Tells a follower that a snapshot is available for download. Header: request id, and the index and term of the
+     * snapshot's last entry. Body: the group's membership at that entry.
+     */
     SNAPSHOT_OFFER(0x52, Family.MESSAGE, Body.BYTES, 8, 8, 8),
     /**
      * Reports which snapshot the sender can serve. Header: request id, index and term of the snapshot's last entry.
@@ -104,11 +116,11 @@ public enum FrameKind {
         LINK,
         /** Raft messages, which use the control connection. */
         MESSAGE,
-        /** Forwarded calls and snapshot transfers, which use the bulk connection. */
+        /** Frames such as forwarded writes and snapshot chunks, which use a separate connection from Raft messages. */
         CALL
     }
 
-    /** The kind of body that follows the fixed fields. */
+    /** The format of the body that follows a frame's header. */
     enum Body {
         NONE,
         /** The frame's body is a MessagePack map. */
@@ -152,7 +164,10 @@ public enum FrameKind {
         this.headerBytes = bytes + (body == Body.BYTES || body == Body.RECORDS ? 1 + Integer.BYTES : 0);
     }
 
-    /** Returns the MessagePack type bytes of a header: kind, group, term, fields of the given widths, and checksums. */
+    /**
+     * Returns the MessagePack type byte of each field of a frame header, one per character. The fields are the frame
+     * kind, group, term, integers of the given byte widths, and checksums.
+     */
     private static String types(Body body, int[] widths) {
         StringBuilder types = new StringBuilder();
         types.append((char) FixedPack.U8).append((char) FixedPack.U32).append((char) FixedPack.U64);

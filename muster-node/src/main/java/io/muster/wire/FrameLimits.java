@@ -13,15 +13,16 @@ import io.muster.record.RecordFormat;
 public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** The highest configurable frame size, 64 MiB. */
     public static final int FRAME_BYTES_MAX = 64 << 20;
-    /** The most bytes that headers add to an entry. */
+    /** An upper bound on the header bytes that a frame needs in addition to the payload of one log entry. */
     public static final int OVERHEAD_BYTES = 4 << 10;
     /** The exclusive upper bound of terms and indexes. */
     public static final long NUMBER_LIMIT = 1L << 62;
     /** The maximum amount by which a peer's term may exceed this node's. */
     public static final long TERM_JUMP = 1L << 32;
     /**
-     * The highest term that is accepted regardless of the local term. Forced recovery sets the term to the epoch second
-     * times 2<sup>20</sup>, which a joining node at term 0 must accept.
+     * The highest Raft term that is accepted from a peer regardless of this node's own term. It is large because forced
+     * recovery of a cluster sets the term to the Unix time in seconds times 2<sup>20</sup>. A node that joins at term 0
+     * must accept that term.
      */
     public static final long RECOVERY_TERM_MAX = 1L << 53;
     /** The default limits: frames of 64 MiB and entries of 8 MiB. */
@@ -47,7 +48,10 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
         return term >= 0 && term < NUMBER_LIMIT && (term <= RECOVERY_TERM_MAX || term - ownTerm <= TERM_JUMP);
     }
 
-    /** Returns these limits with a new highest term of this node. */
+    /**
+     * Returns these limits with {@code term} as this node's highest Raft term, which is used to reject implausibly high
+     * terms in received frames.
+     */
     public FrameLimits withOwnTerm(long term) {
         return term == ownTerm ? this : new FrameLimits(frameBytes, entryBytes, term);
     }

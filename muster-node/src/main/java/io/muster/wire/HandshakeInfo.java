@@ -51,14 +51,19 @@ public record HandshakeInfo(
      */
     public static final int COMMANDS_MAX = 350;
 
-    /** The maximum total length of the member addresses, in characters. */
+    /**
+     * The maximum total length, in characters, of the cluster members' addresses that a node lists in its handshake.
+     */
     public static final int MEMBERS_CHARS_MAX = 1024;
 
     private static final int LABELS_CHARS_MAX = 1024;
 
-    /** The membership that a node requests. */
+    /** Whether a node asks in its handshake to join or rejoin the cluster, and in which role. */
     public enum Admission {
-        /** No request: the node is a member, or only probes an address. */
+        /**
+         * The node does not ask to join: it is already a member, or connects only to learn which node listens at an
+         * address.
+         */
         NOTHING(0),
         /** The node asks to join as a learner. */
         LEARNER(1),

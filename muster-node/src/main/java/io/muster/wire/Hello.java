@@ -44,7 +44,7 @@ public record Hello(
     /** The maximum length of a node id or cluster name, in characters. */
     public static final int NAME_MAX = 255;
 
-    /** Validates the values, which may come from an untrusted peer. */
+    /** Validates the fields of this handshake message, which may come from an untrusted peer. */
     public Hello {
         if (versionMin < 1 || versionMax < versionMin) {
             throw new IllegalArgumentException("wire versions " + versionMin + " to " + versionMax);
@@ -63,7 +63,10 @@ public record Hello(
         }
     }
 
-    /** Returns this hello with the node's description of its data directory and role. */
+    /**
+     * Returns a copy of this handshake message with {@code shown} as the description of the sender's data directory and
+     * role.
+     */
     public Hello with(HandshakeInfo shown) {
         return new Hello(
                 versionMin,

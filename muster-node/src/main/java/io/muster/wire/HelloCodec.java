@@ -36,7 +36,10 @@ public final class HelloCodec {
 
     private HelloCodec() {}
 
-    /** Encodes a handshake as {@link FrameKind#HELLO} or {@link FrameKind#HELLO_OK}, ready to be read. */
+    /**
+     * Encodes a handshake message as a {@link FrameKind#HELLO} or {@link FrameKind#HELLO_OK} frame, in a buffer that is
+     * flipped for reading.
+     */
     public static ByteBuffer encode(Hello hello, FrameKind kind) {
         byte[] map = map(hello);
         int size = kind.headerBytes() + map.length;
@@ -154,10 +157,10 @@ public final class HelloCodec {
     }
 
     /**
-     * Reads and consumes a handshake.
+     * Decodes a handshake message from a frame, and consumes the frame.
      *
      * @param frame one whole frame, with its length prefix
-     * @throws FrameException if it is no valid handshake
+     * @throws FrameException if the frame is not a valid handshake message
      */
     public static Hello decode(ByteBuffer frame) {
         if (frame.remaining() > FRAME_BYTES_MAX) {

@@ -186,7 +186,10 @@ final class MessageFrames {
                 kind == FrameKind.RESTING_HEARTBEAT);
     }
 
-    /** Reads an entry id, whose term must not exceed that of its message. */
+    /**
+     * Reads the index and term of a log entry. The entry's term must not exceed {@code term}, the term of the enclosing
+     * message.
+     */
     private static EntryId id(ByteBuffer frame, long term) {
         return id(FixedPack.number(frame), FixedPack.number(frame), term);
     }

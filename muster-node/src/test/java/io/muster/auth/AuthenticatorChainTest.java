@@ -40,7 +40,7 @@ class AuthenticatorChainTest {
     }
 
     @Test
-    void combinesClaimsAndTakesTheEarliestExpiry() {
+    void theChainMergesTheClaimsOfAllAuthenticatorsAndTakesTheEarliestExpiry() {
         AuthenticatorChain chain = chain(
                 peer -> new Accepted(Instant.MAX, Map.of("a", List.of("1"))),
                 peer -> new Accepted(Instant.EPOCH, Map.of("b", peer.claims().get("a"))),

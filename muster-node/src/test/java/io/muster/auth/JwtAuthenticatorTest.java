@@ -85,7 +85,7 @@ class JwtAuthenticatorTest {
             max-lifetime       | 2m            | 'sub':'n2','iat':80         | 'sub':'n2','iat':79
             max-age            | 1m            | 'sub':'n2','iat':41         | 'sub':'n2','iat':40
             """)
-    void eachClaimSettingAcceptsMatchingTokensAndRefusesOthers(String key, String value, String good, String bad)
+    void eachConfiguredClaimRequirementAcceptsOnlyTokensThatMeetIt(String key, String value, String good, String bad)
             throws Exception {
         keys.put(JWT + key, value);
         assertInstanceOf(Accepted.class, check("'exp':200," + good));

@@ -60,7 +60,8 @@ class JwtVerifierTest {
         "EdDSA,EdDSA,255,Ed25519",
         "EdDSA,EdDSA,448,Ed448"
     })
-    void verifiesWithPublicKeysInEachFormat(String algorithm, String kind, int bits, String name) throws Exception {
+    void tokensAreVerifiedWithPublicKeysInEachSupportedFileFormat(String algorithm, String kind, int bits, String name)
+            throws Exception {
         Issuer issuer = new Issuer(algorithm, kind, bits, name);
         String token = issuer.sign(CLAIMS);
         String changed = Issuer.unsigned("{'alg':'" + algorithm + "'}", "{'sub':'n2','exp':2000}");
@@ -127,7 +128,7 @@ class JwtVerifierTest {
     }
 
     @Test
-    void returnsNestedClaimsAndCapsTheExpiryAtTheMaximumAge() throws Exception {
+    void aVerifiedTokenExposesNestedClaimsAndExpiresAtTheConfiguredMaximumAge() throws Exception {
         String token = Issuer.hmac(256, SECRET, "{'iss':'b','aud':['z','y'],'iat':900,'exp':1800,'k':{'pod':{'n':1}}}");
         JwtVerifier verifier = verifier(SECRET, STRICT);
         JwtVerifier.Verified verified = verifier.verify(token, NOW);
@@ -170,7 +171,7 @@ class JwtVerifierTest {
     }
 
     @Test
-    void reloadIgnoresADamagedKeyFileButDropsAKeyRemovedFromAValidOne() throws Exception {
+    void reloadingReplacesTheVerificationKeysOnlyIfTheKeyFileIsValid() throws Exception {
         Issuer first = new Issuer();
         Issuer second = new Issuer();
         String token = first.sign(CLAIMS);

@@ -97,7 +97,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void equalJsonTreesEncodeToEqualBytesWithoutAnAnnotation() throws Exception {
+    void jsonTreesThatDifferOnlyInPropertyOrderEncodeToTheSameBytes() throws Exception {
         Trees one = trees("{\"b\":[1,2.5,null,5000000000],\"a\":\"x\"}");
         Trees other = trees("{\"a\":\"x\",\"b\":[1,2.5,null,5000000000]}");
         survives(Trees.class, one);
@@ -127,7 +127,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void decodingDoesNotRepeatAConversionThatTheConstructorPerforms() {
+    void aValueThatItsConstructorConvertsIsNotConvertedAgainWhenDecoded() {
         assertEquals("{\"cents\":300,\"currency\":\"EUR\"}", survives(Money.class, new Money("EUR", 3)));
     }
 
@@ -185,7 +185,7 @@ class ApplicationTypesTest {
     record Holder(@StoredAsJson List<Object> items) {}
 
     @Test
-    void aFieldAnnotationOrASettingStoresAThirdPartyTypeAsJson() {
+    void aTypeCanBeStoredAsJsonByAnnotatingItsFieldOrByConfiguration() {
         assertEquals("{\"items\":[1,\"a\"]}", survives(Holder.class, new Holder(List.of(1, "a"))));
         assertEquals(1, codecs.problems(Foreign.class, "test").size());
         Map<String, String> keys =
@@ -210,7 +210,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void oneExceptionNamesAllBadFieldsOfAllParameters() {
+    void oneExceptionListsTheUnsupportedTypesInAllParametersOfAMethod() {
         record Bad(Thread worker, StringBuilder text) {}
         String message = String.valueOf(assertThrows(
                         NotEncodableException.class,

@@ -59,7 +59,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void equalArgumentsAreEqualBytesHoweverTheirSetsAndMapsAreOrdered() {
+    void argumentsEncodeToTheSameBytesRegardlessOfHashIterationOrder() {
         assertNotEquals(new ArrayList<>(set(16)), new ArrayList<>(set(1024)), "else this shows nothing");
         byte[] one = codec.encode(new Object[] {set(16), map(1024), List.of(2, 1)});
         byte[] other = codec.encode(new Object[] {set(1024), map(16), List.of(2, 1)});
@@ -69,7 +69,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void orderedCollectionsKeepTheirOrder() {
+    void listAndLinkedSetArgumentsKeepTheirOrderWhenEncodedAndDecoded() {
         Object[] given = {new LinkedHashSet<>(List.of(3, 1, 2)), Map.of(), List.of(3, 1, 2)};
         @Nullable Object[] found = codec.decode(codec.encode(given));
         assertEquals(List.of(3, 1, 2), new ArrayList<>((Set<?>) found[0]));
@@ -84,7 +84,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void anUnmodifiableViewKeepsItsOrder() {
+    void anUnmodifiableViewOfALinkedSetKeepsItsOrderWhenEncodedAndDecoded() {
         Set<Integer> ranked = Collections.unmodifiableSet(new LinkedHashSet<>(List.of(3, 1, 2)));
         @Nullable Object[] found = codec.decode(codec.encode(new Object[] {ranked, Map.of(), List.of()}));
         assertEquals(List.of(3, 1, 2), new ArrayList<>((Set<?>) found[0]));

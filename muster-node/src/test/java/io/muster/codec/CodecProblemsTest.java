@@ -42,7 +42,7 @@ class CodecProblemsTest {
     record Basket(Optional<Order> order, Thread worker, Map<String, ? super Integer> rest, Object any) {}
 
     @Test
-    void aProblemIncludesThePathToTheUnsupportedType() {
+    void anUnsupportedTypeIsReportedWithTheFieldPathThatLeadsToIt() {
         single(Order.class, Kind.OPEN_TYPE, "Order.lines: List<Object>");
         NotEncodableException e = assertThrows(
                 NotEncodableException.class, () -> codecs.of(Order.class, "Stock.receive: parameter order"));
@@ -67,7 +67,7 @@ class CodecProblemsTest {
 
     @Test
     @SuppressWarnings("rawtypes")
-    void typesWithoutAKnownConcreteClassAreReported() {
+    void typesWithoutAKnownConcreteClassAreReportedAsUnsupported() {
         single(Object.class, Kind.OPEN_TYPE, "Object");
         single(List.class, Kind.OPEN_TYPE, "List");
         single(new TypeOf<List<?>>() {}.type(), Kind.OPEN_TYPE, "List<?>");
@@ -105,7 +105,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void resourcesAndUnsupportedJdkClassesAreReported() {
+    void threadsStreamsAndOtherUnsupportedJdkTypesAreReportedAsNotEncodable() {
         single(Thread.class, Kind.NOT_ENCODABLE, "Thread");
         single(new TypeOf<Class<String>>() {}.type(), Kind.NOT_ENCODABLE, "Class<String>");
         single(InputStream.class, Kind.NOT_ENCODABLE, "InputStream");
@@ -197,7 +197,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void everyProblemHasAdvice() {
+    void everyReportOfAnUnsupportedTypeIncludesAdviceOnFixingIt() {
         for (Class<?> type : Arrays.asList(Basket.class, Animal.class, Child.class, NoDefault.class, Orders.class)) {
             codecs.problems(type, "x").forEach(p -> assertTrue(p.advice().length() > 8, p::toString));
         }

@@ -121,7 +121,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void aCustomComparatorCanBeSavedOnlyIfTheConstructorOfItsOwnerRecreatesIt() {
+    void aMapWithACustomComparatorCanBeSavedOnlyIfAConstructorRecreatesThatMap() {
         State state = new State();
         LiveState live = STATE.of(state);
         Ranking ranking = new Ranking();
@@ -148,7 +148,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void aRestoredCollectionTakesTheNewTypeOfAFieldWhoseTypeHasChanged() {
+    void aMapSavedBeforeItsFieldChangedTypeIsRestoredAsTheNewType() {
         Before.Held old = new Before.Held();
         LiveState live =
                 new Codecs(List.of()).of(Before.Held.class, f -> true, "").of(old);
@@ -159,7 +159,7 @@ class CollectionFormsTest {
     }
 
     @Test
-    void argumentsDoNotRecordTheirCollectionClass() {
+    void aTreeMapArgumentEncodesToTheSameBytesAsAnEqualHashMap() {
         TypeCodec<Map<String, Integer>> codec = new Samples.TypeOf<Map<String, Integer>>() {}.codec();
         byte[] sorted = codec.encode(new TreeMap<>(Map.of("a", 1)));
         assertArrayEquals(codec.encode(new HashMap<>(Map.of("a", 1))), sorted);
@@ -172,7 +172,7 @@ class CollectionFormsTest {
 
     /** A restored replica would stop evicting entries, and diverge. */
     @Test
-    void savingStateWithAnEvictingMapSubclassFails() {
+    void aMapSubclassThatEvictsEntriesCannotBeSavedInASnapshot() {
         State state = new State();
         LiveState live = STATE.of(state);
         Map<String, Integer> harmless = new HashMap<>() {

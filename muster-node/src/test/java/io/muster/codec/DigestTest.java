@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class DigestTest {
 
     @Test
-    void theDigestIgnoresTheHistoryOfAHashMap() {
+    void theDigestOfAHashMapDoesNotDependOnInsertionOrder() {
         TypeCodec<Map<String, Integer>> codec = new TypeOf<Map<String, Integer>>() {}.codec();
         RandomValues values = new RandomValues(new SplittableRandom(5));
         List<String> keys = new ArrayList<>();
@@ -51,7 +51,7 @@ class DigestTest {
     }
 
     @Test
-    void theDigestDependsOnOrderOnlyForOrderedDeclaredTypes() {
+    void elementOrderAffectsADigestOnlyIfTheDeclaredCollectionTypeIsOrdered() {
         List<String> ab = List.of("a", "b");
         List<String> ba = List.of("b", "a");
         TypeCodec<List<String>> list = new TypeOf<List<String>>() {}.codec();
@@ -71,7 +71,7 @@ class DigestTest {
     }
 
     @Test
-    void smallDifferencesChangeTheDigest() {
+    void valuesThatDifferOnlySlightlyHaveDifferentDigests() {
         TypeCodec<Map<String, Integer>> map = new TypeOf<Map<String, Integer>>() {}.codec();
         assertNotEquals(map.digest(Map.of("a", 1, "b", 2)), map.digest(Map.of("a", 2, "b", 1)), "crossed values");
         assertNotEquals(map.digest(Map.of()), map.digest(null));

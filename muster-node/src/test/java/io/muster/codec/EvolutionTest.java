@@ -47,7 +47,7 @@ class EvolutionTest {
             int[] numbers) {}
 
     @Test
-    void missingComponentsAreZeroNullOrEmpty() {
+    void recordComponentsMissingFromTheDataDecodeAsZeroNullOrEmpty() {
         Grown grown = reread(Small.class, new Small(3), Grown.class);
         assertEquals(3, grown.count());
         assertEquals(0, grown.wide());
@@ -67,7 +67,7 @@ class EvolutionTest {
     }
 
     @Test
-    void unknownComponentsAreSkippedWhateverTheyHold() {
+    void decodingSkipsStoredComponentsThatTheRecordNoLongerHas() {
         Grown grown = reread(Small.class, new Small(3), Grown.class);
         assertEquals(new Small(3), reread(Grown.class, grown, Small.class));
         record Deep(List<Map<String, Optional<Samples.Figure>>> parts, int count, String tail) {}
@@ -124,7 +124,7 @@ class EvolutionTest {
 
     /** The result must match a replica that constructs the object while it replays the log. */
     @Test
-    void missingFieldsKeepTheirInitialValues() {
+    void fieldsMissingFromTheEncodedDataKeepTheirInitialValues() {
         Settings read = reread(Retries.class, new Retries(), Settings.class);
         assertEquals(1, read.retries);
         assertEquals(List.of("localhost"), read.hosts);

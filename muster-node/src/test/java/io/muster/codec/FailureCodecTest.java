@@ -89,7 +89,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void anUndeclaredSubclassDecodesAsAnUnknownFailure() {
+    void aSubclassOfADeclaredExceptionDecodesAsAnUnknownFailure() {
         FailureCodec codec = codec(IOException.class);
         assertEquals("x", through(codec, new IOException("x")).getMessage());
         assertInstanceOf(UnknownFailure.class, codec.decode(codec.encode(new java.io.FileNotFoundException("x"))));
@@ -188,7 +188,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void aStoredHttpStatusDoesNotAffectTheDecodedException() {
+    void anExceptionEncodedWithAnHttpStatusStillDecodesWithItsClassAndFields() {
         FailureCodec codec = codec(OutOfStock.class);
         byte[] bytes = codec.encode(new OutOfStock("A1", 3), 409);
         assertEquals(409, FailureCodec.summary(bytes).status());
@@ -261,7 +261,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void anExceptionWithAnUnencodableFieldDecodesToItsClassName() {
+    void anExceptionWithAnUnencodableFieldDecodesAsAnUnknownFailure() {
         FailureCodec codec = codec(Listed.class);
         List<Samples.Tree> children = new ArrayList<>();
         Samples.Tree cycle = new Samples.Tree("x", children);

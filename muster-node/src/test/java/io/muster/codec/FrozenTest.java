@@ -128,7 +128,7 @@ class FrozenTest {
     }
 
     @Test
-    void writingACapturedSnapshotEnforcesTheNestingLimit() {
+    void deferredSnapshotEncodingRejectsAValueThatIsNestedTooDeeply() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);

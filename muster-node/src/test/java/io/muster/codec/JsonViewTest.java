@@ -54,7 +54,7 @@ class JsonViewTest {
     }
 
     @Test
-    void typedAndUntypedDecodingGiveTheSameJson() {
+    void encodedBytesConvertToTheSameJsonWithOrWithoutTheirJavaType() {
         byte[] bytes = orders.encode(order);
         assertEquals(SHOWN, orders.toJson(bytes, Set.of()));
         assertEquals(SHOWN, UntypedJson.of(bytes, orders.sensitiveFields()));
@@ -89,7 +89,7 @@ class JsonViewTest {
     }
 
     @Test
-    void truncatedBytesAreReportedWithoutTheirContent() {
+    void aTruncatedValueIsDisplayedAsUnreadableWithoutRevealingItsContent() {
         byte[] bytes = orders.encode(order);
         for (int size = 0; size < bytes.length; size++) {
             byte[] cut = Arrays.copyOf(bytes, size);
@@ -109,7 +109,7 @@ class JsonViewTest {
     }
 
     @Test
-    void badInputNamesThePathAndWhatWasExpected() {
+    void invalidJsonInputIsRejectedWithItsPathAndTheExpectedValue() {
         refused("{}", "$.quantity is missing");
         refused("{\"quantity\":3000000000}", "$.quantity: expected a whole number from -2147483648 to 2147483647");
         refused("{\"quantity\":1.5}", "$.quantity: expected a whole number");

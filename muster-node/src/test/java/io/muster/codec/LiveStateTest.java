@@ -224,7 +224,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aValueAtTheDepthLimitForArgumentsCanBeSaved() {
+    void aValueNestedAsDeeplyAsAnArgumentMayBeCanBeSavedInASnapshot() {
         class Deep {
             Samples.@Nullable Chain chain;
         }
@@ -260,7 +260,7 @@ class LiveStateTest {
 
     /** A replacement bean declares the old bean name, but the ids of its fields contain the new class name. */
     @Test
-    void aRenamedClassKeepsItsFieldValues() {
+    void fieldValuesAreRestoredFromASnapshotAfterTheirClassWasRenamed() {
         Account account = new Account();
         account.balance = 5;
         account.owner = "ann";
@@ -320,7 +320,7 @@ class LiveStateTest {
     }
 
     @Test
-    void duplicateStoredFieldsAreRejected() {
+    void aSnapshotThatContainsTheSameFieldTwiceIsRejected() {
         Packer out = new Packer();
         out.tuple(2);
         out.string("Shelf.count");

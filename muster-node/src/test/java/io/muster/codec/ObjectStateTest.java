@@ -82,7 +82,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void equalContentHasAnEqualDigestWhateverItsHistory() {
+    void equalStatesHaveEqualDigestsRegardlessOfInsertionOrder() {
         ObjectState state = state(Stock.class);
         Stock one = new Stock();
         Stock two = new Stock();
@@ -170,7 +170,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void twoFieldsWithTheSameClassAndFieldNameAreReported() {
+    void twoStateFieldsWithEqualSimpleClassAndFieldNamesAreReportedAsDuplicates() {
         CodecProblem problem = state(Same.class).problems().get(0);
         assertEquals(Kind.DUPLICATE_SIMPLE_NAME, problem.kind());
         assertEquals("Same.value", problem.path());

@@ -47,7 +47,7 @@ class PackerUnpackerTest {
     };
 
     @Test
-    void writesIntegersLikeTheReferenceImplementation() throws IOException {
+    void integersEncodeToTheSameBytesAsInTheMessagePackLibrary() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 10_000; i++) {
             long value = i < EDGES.length ? EDGES[i] : random.nextLong() >> random.nextInt(64);
@@ -62,7 +62,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void writesStringsLikeTheReferenceImplementation() throws IOException {
+    void stringsEncodeToTheSameBytesAsInTheMessagePackLibrary() throws IOException {
         SplittableRandom random = new SplittableRandom(2);
         for (int length : new int[] {0, 1, 15, 31, 32, 127, 255, 256, 4000, 65535, 65536, 100_000}) {
             for (int alphabet : new int[] {0x80, 0x800, 0xd800, 0x110000}) {
@@ -90,7 +90,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void writesBytesFloatsAndContainerHeadersLikeTheReferenceImplementation() throws IOException {
+    void binariesFloatsAndHeadersEncodeToTheSameBytesAsInTheMessagePackLibrary() throws IOException {
         Packer out = new Packer();
         MessageBufferPacker reference = MessagePack.newDefaultBufferPacker();
         for (int length : new int[] {0, 1, 255, 256, 65535, 65536}) {
@@ -180,7 +180,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void refusesAnIntegerAboveLong() throws IOException {
+    void anIntegerLargerThanLongMaxValueIsRejected() throws IOException {
         try (MessageBufferPacker reference = MessagePack.newDefaultBufferPacker()) {
             reference.packBigInteger(BigInteger.ONE.shiftLeft(63));
             Unpacker in = new Unpacker(reference.toByteArray());
@@ -189,7 +189,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void anUnexpectedFormatIsReportedWithItsPosition() {
+    void aValueOfTheWrongMessagePackTypeIsReportedWithItsByteOffset() {
         Packer out = new Packer();
         out.integer(1000);
         out.string("text");
@@ -201,7 +201,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void readsAPartOfAnArray() {
+    void anUnpackerReadsOnlyTheGivenRangeOfAByteArray() {
         Packer out = new Packer();
         out.integer(7);
         out.string("inner");

@@ -36,7 +36,7 @@ class RandomValuesTest {
     }
 
     @Test
-    void theReferenceImplementationReencodesValuesToTheSameBytes() throws IOException {
+    void theMessagePackLibraryReencodesRandomValuesToTheSameBytes() throws IOException {
         for (int seed = 0; seed < ROUNDS; seed++) {
             int of = seed;
             byte[] bytes = codec.encode(new RandomValues(new SplittableRandom(seed)).everything());

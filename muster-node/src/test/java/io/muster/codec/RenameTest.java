@@ -102,7 +102,7 @@ class RenameTest {
     }
 
     @Test
-    void aRenameChangesNeitherSnapshotNorDigest() {
+    void aDeclaredFieldOrTypeRenameChangesNeitherSnapshotBytesNorStateDigest() {
         Old.Till till = new Old.Till();
         LiveState old = state(till).of(till);
         till.paid.put("a", new Old.Card(100, Old.Color.GREY));
@@ -132,7 +132,7 @@ class RenameTest {
     }
 
     @Test
-    void restoringFailsAfterAFieldWasReplacedUnlessTheOldNameIsDeclaredDropped() {
+    void replacingAFieldBreaksSnapshotRestoreUnlessTheOldOneIsMarkedDropped() {
         Old.Till till = new Old.Till();
         byte[] snapshot = saved(state(till).of(till));
         New.Careless careless = new New.Careless();
@@ -149,7 +149,7 @@ class RenameTest {
     }
 
     @Test
-    void decodingFailsAfterARecordComponentWasReplacedUnlessTheOldNameIsDeclaredDropped() {
+    void replacingARecordComponentBreaksDecodingUnlessTheOldOneIsMarkedDropped() {
         record Careless(int amount, Old.Color color) {}
         @Dropped("sum")
         record Deliberate(int fee, Old.Color color) {}
@@ -183,7 +183,7 @@ class RenameTest {
     }
 
     @Test
-    void aFormerOrDroppedNameThatIsStillInUseIsReported() {
+    void aNameDeclaredAsRenamedOrDroppedIsRejectedIfAFieldStillUsesIt() {
         record Reused(@Formerly("a") int b, int a) {}
         @Dropped("a")
         record StillThere(int a) {}

@@ -112,7 +112,7 @@ class RoundTripTest {
     }
 
     @Test
-    void floatsKeepTheirRawBits() {
+    void aNanKeepsItsExactBitsWhenEncodedAndDecoded() {
         double signalling = Double.longBitsToDouble(0x7ff8_0000_dead_beefL);
         TypeCodec<Double> codec = Samples.codec(Double.class);
         double back = decode(codec, codec.encode(signalling));

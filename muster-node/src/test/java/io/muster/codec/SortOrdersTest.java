@@ -138,7 +138,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aSnapshotKeepsTheOrderOfADescendingView() {
+    void aDescendingMapViewKeepsItsOrderWhenRestoredFromASnapshot() {
         ObjectState fields = new Codecs(List.of()).of(State.class, field -> true, "");
         State saved = new State();
         LiveState live = fields.of(saved);

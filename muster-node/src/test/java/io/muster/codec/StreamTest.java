@@ -44,7 +44,7 @@ class StreamTest {
     }
 
     @Test
-    void streamsAndArraysEncodeAndDecodeIdentically() {
+    void valuesEncodeAndDecodeTheSameThroughAStreamAsThroughAByteArray() {
         TypeCodec<Everything> codec = Samples.codec(Everything.class);
         List<Everything> values = new ArrayList<>();
         ByteArrayOutputStream streamed = new ByteArrayOutputStream();

@@ -115,7 +115,7 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void aClusterFormsThroughAPeerFile() throws Throwable {
+    void nodesFormAClusterFromAddressesListedInAFile() throws Throwable {
         Path file = directory.resolve("peers");
         formAndMove(
                 node -> node.property("muster.discovery.file", file.toString()), () -> Files.write(file, addresses));
@@ -148,7 +148,7 @@ class DiscoveredClusterTest {
     }
 
     @Test
-    void noLeaderIsElectedUntilTheAuthenticatorAcceptsTheThirdDiscoveredNode() {
+    void aThreeNodeClusterElectsNoFirstLeaderUntilAllNodesAreAuthenticated() {
         AtomicBoolean admitted = new AtomicBoolean();
         chooseAddresses();
         for (int index = 0; index < 3; index++) {

@@ -79,7 +79,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void anEmptyLookupKeepsTheKnownAddresses() throws InterruptedException {
+    void aDnsLookupThatFindsNothingKeepsThePreviouslyFoundAddresses() throws InterruptedException {
         records = List.of("10.0.0.1");
         next();
         records = List.of();
@@ -128,7 +128,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aPeerFileIsRereadAndInvalidContentKeepsTheKnownAddresses(@TempDir Path directory)
+    void theLastValidAddressesStayInUseWhenThePeerFileBecomesInvalid(@TempDir Path directory)
             throws InterruptedException, IOException {
         Path file = directory.resolve("peers");
         Discovery reading = Discovery.inFile(file, PAUSE, answered::release);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CorpusTest {
     @ParameterizedTest
     @EnumSource
-    void theStoredCorpusCausesNoFailure(Target target) {
+    void eachFuzzTargetRunsItsSavedCorpusWithoutFailure(Target target) {
         Map<String, byte[]> corpus = target.corpus();
         assertTrue(corpus.size() >= 10, () -> "only " + corpus.size() + " inputs in " + target.directory());
         replay(target, corpus);
@@ -57,7 +57,7 @@ class CorpusTest {
 
     @Test
     @Tag("deep")
-    void theHarnessDetectsALargeAllocation() {
+    void theFuzzHarnessFailsATargetThatAllocatesTooMuchMemory() {
         assertThrows(AssertionError.class, () -> Allocation.bounded(5, () -> assertEquals(0, new byte[16 << 20][0])));
     }
 }

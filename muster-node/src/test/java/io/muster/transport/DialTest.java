@@ -65,7 +65,7 @@ class DialTest {
     }
 
     @Test
-    void namesAreResolvedAgainAtEveryConnect() throws UnknownHostException {
+    void aPeersHostNameIsResolvedAgainForEachConnectionAttempt() throws UnknownHostException {
         Loopback.assume(3);
         AtomicReference<String> where = new AtomicReference<>("127.0.0.3");
         AtomicInteger asked = new AtomicInteger();
@@ -146,7 +146,7 @@ class DialTest {
     }
 
     @Test
-    void changedAddressIsUsedFromTheNextConnectOn() {
+    void aNodeReconnectsToAPeerAtThePeersNewAddress() {
         Member n2 = transports.start("n2");
         Member n1 = transports.start("n1");
         transports.connectAll();
@@ -182,7 +182,7 @@ class DialTest {
     }
 
     @Test
-    void peersWithoutAnIdAreIdentifiedByProbing() {
+    void aNodeLearnsTheNodeIdAtAnUnnamedAddressByConnectingToIt() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(
@@ -203,7 +203,7 @@ class DialTest {
 
     /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
-    void anAddressWithoutANodeIdIsProbedOnEveryUpdateOfThePeerList() {
+    void eachPeerListUpdateAsksAnUnnamedAddressForItsNodeIdAgain() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
@@ -214,7 +214,7 @@ class DialTest {
     }
 
     @Test
-    void aProbeOfANodeInAnotherClusterIsRefused() {
+    void aNodeOfAnotherClusterRefusesAConnectionThatAsksForItsIdentity() {
         Member n1 = transports.start("n1");
         Member other = transports.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", LoopbackTransports.CLUSTER, "other", 1, 0)),

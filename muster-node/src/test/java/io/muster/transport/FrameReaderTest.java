@@ -54,7 +54,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void framesOfAllSizesAreReassembledFromAnyFragments() {
+    void framesOfAllSizesAreReassembledFromRandomlySplitInput() {
         SplittableRandom random = new SplittableRandom(11);
         FrameReader reader = new FrameReader(new MemoryBudget(4 << 20));
         reader.establish();
@@ -72,7 +72,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void aLargeFrameWaitsForTheSharedMemoryBudgetAndReleasesItAfterwards() {
+    void aLargeFrameIsReadOnlyOnceAnotherReaderFreesEnoughSharedMemory() {
         MemoryBudget memory = new MemoryBudget(500_000);
         FrameReader first = new FrameReader(memory);
         FrameReader second = new FrameReader(memory);

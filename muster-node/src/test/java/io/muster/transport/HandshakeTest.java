@@ -61,7 +61,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aCompatibleHelloIsAccepted() {
+    void aPeerWithACompatibleHandshakeMessageIsAccepted() {
         try (RawClient client = RawClient.join(n1, hello())) {
             transports.until(() -> client.heard(FrameKind.HELLO_OK), "answered");
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
@@ -69,13 +69,13 @@ class HandshakeTest {
     }
 
     @Test
-    void otherClusterNameIsRefused() {
+    void aPeerWithADifferentClusterNameIsRefused() {
         Hello other = greeting("n2").clusterName("other").hello();
         assertRefused(other, DisconnectReason.WRONG_CLUSTER, "'test'", "'other'", "muster.cluster.name");
     }
 
     @Test
-    void otherClusterIdIsRefused() {
+    void aPeerWithADifferentClusterIdIsRefused() {
         Hello other = greeting("n2").cluster(new ClusterId(3, 4)).hello();
         assertRefused(
                 other,
@@ -97,7 +97,7 @@ class HandshakeTest {
     }
 
     @Test
-    void unknownMemberIsRefused() {
+    void aNodeThatIsNotInThePeerListIsRefused() {
         assertRefused(greeting("n5").hello(), DisconnectReason.UNKNOWN_MEMBER, "'n5'");
     }
 
@@ -113,7 +113,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aDifferentCommandSchemaIsRefusedWithBothFingerprints() {
+    void aPeerWithAnotherCommandSchemaIsRefusedWithAMessageNamingBothSchemaHashes() {
         transports.stop(n1);
         n1 = transports.start(config(0xABCD), Resolver.SYSTEM);
         n1.transport.peers(List.of(n3.address(), PeerAddress.of("n2", "127.0.0.1", 1)));
@@ -148,7 +148,7 @@ class HandshakeTest {
     }
 
     @Test
-    void twoProcessesWithOneIdDoNotKeepReplacingEachOther() {
+    void aProcessReplacedByAnotherWithItsNodeIdIsRefusedWhileThatOneIsConnected() {
         try (RawClient first = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 11))) {
             transports.until(() -> first.heard(FrameKind.HELLO_OK), "the first one is in");
             RawClient second = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 22));
@@ -165,7 +165,7 @@ class HandshakeTest {
     }
 
     @Test
-    void secondHelloIsRefused() {
+    void aSecondHandshakeMessageOnAnEstablishedConnectionClosesIt() {
         try (RawClient client = RawClient.join(n1, hello())) {
             transports.until(() -> client.heard(FrameKind.HELLO_OK), "answered");
             client.say(HelloCodec.encode(hello(), FrameKind.HELLO));

@@ -79,7 +79,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void randomBytesAfterTheMagicCloseTheConnection() {
+    void randomBytesAfterTheProtocolPrefixCloseTheConnection() {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++) {
             byte[] bytes = new byte[random.nextInt(12, 300)];
@@ -128,7 +128,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void silentConnectionsDoNotKeepAMemberOut() {
+    void aMemberCanConnectEvenIfSilentClientsHaveFilledTheConnectionLimit() {
         List<RawClient> silent = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             silent.add(RawClient.connect(n1));

@@ -82,7 +82,7 @@ class NioTransportTest {
     }
 
     @Test
-    void carriesLargeFramesBothWays() {
+    void largeFramesAreDeliveredInBothDirections() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         transports.connectAll();
@@ -178,7 +178,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aLocalPauseDoesNotDisconnectPeers() {
+    void aLongPauseOfTheLocalProcessDoesNotDisconnectItsPeers() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         transports.connectAll();
@@ -189,7 +189,7 @@ class NioTransportTest {
     }
 
     @Test
-    void slowPeerDoesNotHinderOthers() {
+    void aPeerThatStopsReadingDoesNotBlockMessagesToOtherPeers() {
         Member n1 = transports.start("n1", b -> new LinkBounds(64 << 20, 8 << 20, 1 << 20, 100, 100, 100));
         Member n3 = transports.start("n3");
         n3.transport.peers(List.of(n1.address()));
@@ -250,7 +250,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aPeerThatRestartsFiftyTimesIsFoundEachTimeAndLeavesNothingOpen() {
+    void aPeerReconnectsAfterEachOfFiftyRestartsWithoutLeakingFileDescriptors() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         transports.connectAll();
@@ -276,7 +276,7 @@ class NioTransportTest {
     }
 
     @Test
-    void whenARestartedPeerConnectsItsOldConnectionsCloseAndDeliverNoMoreMessages() {
+    void aRestartedPeersNewConnectionClosesAllItsOldConnections() {
         Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         long n2 = NodeKey.of("n2");
@@ -300,7 +300,7 @@ class NioTransportTest {
     }
 
     @Test
-    void reconnectingTheControlConnectionWithoutARestartKeepsTheBulkConnection() {
+    void aRunningPeerThatReplacesItsRaftConnectionKeepsItsBulkTransferConnection() {
         Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (RawClient old = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1));
@@ -326,7 +326,7 @@ class NioTransportTest {
     }
 
     @Test
-    void wakeupFromAnotherThreadEndsTheWait() throws InterruptedException {
+    void aWakeupFromAnotherThreadEndsABlockingPoll() throws InterruptedException {
         Member n1 = transports.start("n1");
         for (int i = 0; i < 20; i++) {
             Thread other = Thread.ofVirtual().start(n1.transport::wakeup);
@@ -338,7 +338,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aPortInUseFailsAtOnceAndNamesTheSetting() {
+    void listeningOnAPortInUseFailsWithAMessageNamingThePortSetting() {
         Member n1 = transports.start("n1");
         int port = n1.transport.port();
         TransportConfig same = TransportConfig.of("127.0.0.1", port, LoopbackTransports.node("n2"));

@@ -141,7 +141,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void renewingACredentialKeepsTheConnectionAndItsExpiryClosesIt() throws Exception {
+    void aConnectionSurvivesCredentialRenewalButClosesWhenTheCredentialExpires() throws Exception {
         Attestation first = new Attestation();
         Attestation second = new Attestation();
         first.evidence = "900" + " ".repeat(60 << 10);
@@ -216,7 +216,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void connectionsToAndFromAPeerAreRefusedUnlessItHasAValidTicketForItsOwnId() throws Exception {
+    void aPeerWithoutAValidCredentialForItsNodeIdIsRefusedInBothDirections() throws Exception {
         Attestation wrong = new Attestation();
         wrong.evidence = "wrong";
         LoopbackTransports.Member n1 = start("n1", new Attestation());
@@ -231,7 +231,7 @@ class TicketExchangeTest {
     }
 
     @Test
-    void optionalModeAdmitsAndCountsPeersWithoutValidTickets() throws Exception {
+    void optionalAuthenticationAdmitsAndCountsPeersWithoutValidCredentials() throws Exception {
         Attestation second = new Attestation();
         second.evidence = "wrong";
         start("n1", "n1", "optional", new Attestation());

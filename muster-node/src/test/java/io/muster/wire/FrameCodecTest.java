@@ -36,7 +36,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void everyCallRoundTrips() {
+    void everyNonRaftMessageDecodesToWhatWasEncoded() {
         Samples.calls().forEach((name, call) -> {
             ByteBuffer buffer =
                     ByteBuffer.allocateDirect(FrameCodec.sizeOf(call) + 10).position(5);
@@ -48,7 +48,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void theSamplesCoverEveryFrameKind() {
+    void theSampleFramesUsedByTheTestsCoverEveryFrameKind() {
         Set<FrameKind> missing = EnumSet.allOf(FrameKind.class);
         Samples.frames().values().forEach(frame -> missing.remove(FrameCodec.kindOf(ByteBuffer.wrap(frame))));
         assertEquals(Set.of(), missing);
@@ -71,7 +71,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void appendHasTheDocumentedLayout() {
+    void anAppendFrameHasTheDocumentedByteLayout() {
         byte[] frame = Samples.frame("append");
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         assertEquals(72, FrameKind.APPEND.headerBytes());
@@ -96,7 +96,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void frameCutAtAnyByteIsRefused() {
+    void aFrameTruncatedAtAnyByteIsRejected() {
         Samples.frames().forEach((name, frame) -> {
             for (int length = 0; length < frame.length; length++) {
                 byte[] cut = Arrays.copyOf(frame, length);
@@ -122,7 +122,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aTrailingByteIsRefused() {
+    void aFrameFollowedByAnExtraByteIsRejected() {
         Samples.frames().forEach((name, frame) -> {
             byte[] longer = Arrays.copyOf(frame, frame.length + 1);
             assertThrows(FrameException.class, () -> Samples.decode(longer), name);
@@ -155,7 +155,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aRecordCountThatExceedsTheBodyIsRefused() {
+    void anAppendFrameWhoseEntryCountDoesNotMatchItsBodyIsRejected() {
         for (int count : new int[] {0, 3, 5, -1, Integer.MAX_VALUE, 1 << 24}) {
             byte[] frame = Samples.frame("append");
             ByteBuffer.wrap(frame).putInt(58, count);
@@ -165,7 +165,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void recordsWithAWrongIndexGroupOrTypeAreRefused() {
+    void anAppendFrameWhoseEntryHasAWrongIndexTermGroupOrTypeIsRejected() {
         EntryId prev = new EntryId(7, 2);
         assertBadRecord(prev, 3, new Entry(9, 2, EntryKind.NOOP, Payload.EMPTY));
         assertBadRecord(prev, 3, new Entry(8, 1, EntryKind.NOOP, Payload.EMPTY));
@@ -177,13 +177,13 @@ class FrameCodecTest {
     }
 
     @Test
-    void anEntryIdWithAHigherTermThanItsMessageIsRefused() {
+    void aVoteRequestWhoseLastLogTermExceedsTheRequestsTermIsRejected() {
         byte[] vote = Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6)));
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(vote));
     }
 
     @Test
-    void entryAboveItsLimitIsRefused() {
+    void aFrameWithALogEntryAboveTheEntrySizeLimitIsRejected() {
         FrameLimits small = new FrameLimits(FrameLimits.OVERHEAD_BYTES + 10, 10, 0);
         byte[] frame = Samples.frame("append");
         assertReason(
@@ -211,7 +211,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aChunkIsLimitedToOneMebibyte() {
+    void aSnapshotChunkLargerThanOneMebibyteIsRejected() {
         Payload largest = Payload.wrap(new byte[Call.SnapshotPiece.BYTES_MAX]);
         byte[] frame = Samples.encode(new Call.SnapshotPiece(1, 7, true, 1 << 30, 5, 9, largest));
         assertEquals(largest, ((Call.SnapshotPiece) Samples.decode(frame)).payload());
@@ -243,7 +243,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aFramePassedToTheWrongDecoderIsRefused() {
+    void theRaftAndNonRaftMessageDecodersRejectEachOthersFrames() {
         byte[] propose = Samples.frame("propose");
         assertReason(
                 FrameException.Reason.MISPLACED_KIND,

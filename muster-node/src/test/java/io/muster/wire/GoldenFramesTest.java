@@ -21,7 +21,7 @@ class GoldenFramesTest {
     private static final String FILE = "frames/golden-frames.txt";
 
     @Test
-    void encodedFramesMatchTheRecordedBytes() throws IOException {
+    void encodedFramesMatchTheCheckedInReferenceBytes() throws IOException {
         Map<String, String> frames = new LinkedHashMap<>();
         Samples.frames()
                 .forEach((name, frame) -> frames.put(name, HexFormat.of().formatHex(frame)));
@@ -36,7 +36,7 @@ class GoldenFramesTest {
     }
 
     @Test
-    void theRecordedFramesCanBeDecoded() {
+    void theCheckedInReferenceFramesDecodeToTheExpectedMessages() {
         Map<String, Object> expected = new LinkedHashMap<>(Samples.messages());
         expected.putAll(Samples.calls());
         corpus().forEach((name, hex) -> {

@@ -21,7 +21,7 @@ import org.msgpack.core.MessagePack;
 /** Checks that invalid bytes cause only a {@link FrameException}, and no large allocation. */
 class HostileBytesTest {
     @Test
-    void randomBytesAreRefused() {
+    void randomBytesAreRejectedAsInvalidFrames() {
         List<FrameKind> kinds = List.of(FrameKind.values());
         SplittableRandom random = new SplittableRandom(20_250_101);
         for (int i = 0; i < 100_000; i++) {
@@ -78,7 +78,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void helloWithUnknownKeysIsRead() throws IOException {
+    void unknownFieldsInAHandshakeMessageAreSkipped() throws IOException {
         byte[] known = HelloCodec.encode(Samples.HELLO, FrameKind.HELLO).array();
         try (MessageBufferPacker packer = MessagePack.newDefaultBufferPacker()) {
             packer.packMapHeader(16);
@@ -93,14 +93,14 @@ class HostileBytesTest {
     }
 
     @Test
-    void helloMayBeNoLongerThanFourKibibytes() {
+    void aHandshakeFrameLargerThanFourKibibytesIsRejected() {
         byte[] frame = helloFrame(new byte[4096]);
         FrameException refusal = assertThrows(FrameException.class, () -> HelloCodec.decode(ByteBuffer.wrap(frame)));
         assertEquals(FrameException.Reason.TOO_LARGE, refusal.reason());
     }
 
     @Test
-    void theLargestHelloFitsItsFrame() {
+    void theLargestHandshakeMessageFitsInOneFrame() {
         String name = "n".repeat(Hello.NAME_MAX);
         Greeting greeting = Greeting.of(name).clusterName(name).expects(name).incarnation(Long.MIN_VALUE);
         HandshakeInfo info = new HandshakeInfo(

@@ -16,7 +16,7 @@ class NodeKeyTest {
     }
 
     @Test
-    void keysArePositive() {
+    void theKeyHashedFromANodeIdIsAlwaysPositive() {
         for (int i = 0; i < 10_000; i++) {
             assertTrue(NodeKey.of("node-" + i) > 0);
         }
