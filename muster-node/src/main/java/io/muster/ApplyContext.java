@@ -17,8 +17,9 @@ public interface ApplyContext {
     long term();
 
     /**
-     * Returns the number of the group's latest recovery, which is a restore from a backup or a forced new cluster. A
-     * state machine that stores the number can tell that acknowledged commands may have been lost.
+     * Returns a number that identifies the group's latest disaster recovery. A disaster recovery is a restore from a
+     * backup, or the forced creation of a new cluster from one node's data. A state machine can store the number: if it
+     * changes, acknowledged commands may have been lost.
      *
      * @return 0 if the group was never recovered; otherwise a number that grows with each recovery, also when one
      *     backup is restored twice. It is the time of the recovery in seconds since 1970, or a number below one
@@ -29,8 +30,9 @@ public interface ApplyContext {
     }
 
     /**
-     * Returns the {@linkplain #recovery() recovery number} that a Raft term contains. It identifies the group's last
-     * restore from a backup, or forced new cluster, before that term.
+     * Extracts the {@linkplain #recovery() recovery number} from the high bits of a Raft term. This number identifies
+     * the group's latest disaster recovery before that term. A disaster recovery is a restore from a backup, or the
+     * forced creation of a new cluster from one node's data.
      *
      * @param term a term of a group
      * @return the number, which is the term without its lowest 20 bits

@@ -20,9 +20,10 @@ public final class BulkResult<T extends @Nullable Object> {
     private record Part<T extends @Nullable Object>(Optional<Exception> failure, List<T> value) {}
 
     /**
-     * Creates a result by decoding each outcome once.
+     * Creates the result of a bulk write. Calls each function in {@code outcomes} once, and stores the value that it
+     * returns or the exception that it throws.
      *
-     * @param index the log index of the entry
+     * @param index the index of the log entry that holds the commands
      * @param outcomes for each command, a function that returns its value or throws its failure
      */
     public BulkResult(long index, List<? extends Callable<T>> outcomes) {

@@ -193,7 +193,7 @@ public sealed interface ClusterEvent {
     record EventsDropped(String group, long term, String node, long count) implements ClusterEvent {}
 
     /**
-     * This node's disk has failed, and the node no longer participates with this log.
+     * This node's disk has failed, so the node can no longer use its log and has stopped taking part in the group.
      *
      * @param group name of the group
      * @param term current term
@@ -290,7 +290,7 @@ public sealed interface ClusterEvent {
     }
 
     /**
-     * This node has stopped applying at an entry that it must not skip.
+     * This node has stopped applying the log, because it can neither apply the next entry nor skip it.
      *
      * @param group name of the group
      * @param term current term
@@ -326,7 +326,7 @@ public sealed interface ClusterEvent {
      * @param node id of this node
      * @param index the first entry with a different result; if only the states differ, the index at which they were
      *     compared
-     * @param method the write of that entry, or empty if it is unknown
+     * @param method the name of the command in that entry, or empty if it is unknown
      * @param members ids of the members that differ from this node
      */
     record Diverged(String group, long term, String node, long index, String method, List<String> members)

@@ -26,7 +26,8 @@ public class CommandRejectedException extends MusterException {
      * Creates an exception for a rejected command.
      *
      * @param reason why the command was rejected
-     * @param text the size and the limit, or the path of the value
+     * @param text the details: the command's size and the limit that it exceeds, or the path to the value that cannot
+     *     be encoded
      * @param commandId the id of the call, or null if it has none yet
      */
     public CommandRejectedException(Reason reason, String text, @Nullable CommandId commandId) {

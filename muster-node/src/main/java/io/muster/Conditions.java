@@ -105,7 +105,7 @@ public interface Conditions {
      * Group#whenApplied}, which is faster, or a {@link io.muster.read.ClientSession}, which tracks indexes
      * automatically.
      *
-     * @return the conditions
+     * @return a source of futures that complete when the applied index reaches a given value
      */
     Position applied();
 
@@ -133,7 +133,7 @@ public interface Conditions {
      */
     interface Count {
         /**
-         * Waits until at least {@code count} members match.
+         * Waits until at least {@code count} reachable members match the predicate with which this object was created.
          *
          * @param count the minimum number
          * @return a future that completes with all matching members, ordered by id
@@ -141,7 +141,8 @@ public interface Conditions {
         CompletableFuture<List<Member>> atLeast(int count);
 
         /**
-         * Waits until fewer than {@code count} members match; the opposite of {@link #atLeast}.
+         * Waits until fewer than {@code count} reachable members match the predicate with which this object was
+         * created. This is the opposite of {@link #atLeast}.
          *
          * @param count the threshold, at least 1
          * @return a future that completes with the remaining matching members, ordered by id
@@ -165,7 +166,8 @@ public interface Conditions {
     /** Provides futures that complete when a growing log index, such as the applied index, reaches a given value. */
     interface Position {
         /**
-         * Waits until the index reaches the given value.
+         * Waits until the log index that this object tracks, which is the commit index or the applied index, reaches
+         * the given value.
          *
          * @param index the index to wait for, such as {@link CommandResult#index()}
          * @return a future that completes with the current index, which is at least {@code index}

@@ -15,7 +15,10 @@ public enum Consistency {
      * lease, the read is performed as {@code LINEARIZABLE}.
      */
     LEASE,
-    /** Guarantees read-your-writes and monotonic reads across nodes. Waits only if this node is behind the session. */
+    /**
+     * Guarantees read-your-writes and monotonic reads across nodes. A read waits only if this node has not yet applied
+     * everything that the client's session has seen.
+     */
     SESSION,
     /**
      * Sees a state no older than a given bound. Costs a round trip only if this node's state is not known to be that

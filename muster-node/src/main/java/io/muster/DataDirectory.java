@@ -43,11 +43,11 @@ public interface DataDirectory {
     }
 
     /**
-     * Reads and checks all live data without modifying it.
+     * Checks the directory for damage without modifying it. All data that the node still needs is read.
      *
      * @return the findings in file order; empty if there are no problems
-     * @throws DeploymentRejectedException if a node is using the directory, the directory does not exist, or it belongs
-     *     to a custom log that was not passed
+     * @throws DeploymentRejectedException if a node is using the directory, the directory does not exist, or it was
+     *     written by a custom log implementation that the caller did not supply
      */
     List<Finding> verify();
 

@@ -22,7 +22,8 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 public @interface Dropped {
     /**
-     * The names under which the removed members were stored.
+     * The names of the removed fields or record components. Values stored under these names are discarded when older
+     * data is read.
      *
      * @return the simple names; use {@code Class.field} if another state field, such as an inherited one, still has the
      *     same name

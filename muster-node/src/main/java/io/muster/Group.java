@@ -17,8 +17,8 @@ public interface Group {
     String name();
 
     /**
-     * Returns whether this node serves the group from a replica of its own. Only a shard that is {@linkplain
-     * Administration#place placed} on other nodes has none: writes to it are forwarded as usual, and reads fail with
+     * Returns whether this node holds a replica of the group. The result is false only for a shard that is {@linkplain
+     * Administration#place placed} on other nodes. Writes to such a shard are forwarded as usual, but reads fail with
      * {@link GroupException.Reason#NOT_HERE}.
      *
      * @return true unless the group is placed on other nodes
@@ -28,12 +28,13 @@ public interface Group {
     }
 
     /**
-     * Allocates the id of one logical call. Reuse the id only to retry that call after an unknown outcome or a
-     * rejection: a different command with a used id receives the result of the first command.
+     * Allocates a command id, with which a write can be retried without being applied twice. Reuse the id only to retry
+     * the same write after an unknown outcome or a rejection. A different command sent with a used id receives the
+     * result of the first command.
      *
-     * <p>An id without a result can be reused for about a minute. An id with a result can be reused while it is among
-     * the last few dozen of this node. A later retry fails with {@link SessionExpiredException}; it is never applied a
-     * second time.
+     * <p>A write that has not returned a result can be retried for about a minute. A write that has returned one can be
+     * retried while it is among this node's last few dozen writes. A later retry fails with {@link
+     * SessionExpiredException}; it is never applied a second time.
      *
      * @return a unique id
      */

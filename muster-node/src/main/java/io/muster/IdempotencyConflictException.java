@@ -13,7 +13,7 @@ public class IdempotencyConflictException extends MusterException {
     public static final String CODE = "MUSTER-0110";
 
     /**
-     * Creates an exception for a reused key.
+     * Creates an exception for an idempotency key that was already used for a different command.
      *
      * @param key the idempotency key
      * @param commandId id of the call

@@ -61,9 +61,10 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Captures the current content without copying it.
+     * Returns a point-in-time view of this map without copying the entries up front. Later changes to the map do not
+     * affect the view.
      *
-     * @return an immutable view for at most one other thread; read it once and then drop the reference
+     * @return an immutable view, which at most one other thread may use; read it once and then drop the reference
      */
     public Map<K, V> freeze() {
         FrozenView<K, V> before = frozenView.get();
@@ -76,8 +77,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Copies a partition of this map into the view returned by {@code freeze}, if there is one and it lacks that
-     * partition. Must be called before the partition is modified.
+     * Preserves a partition of this map for the snapshot view that {@code freeze} returned. Must be called before the
+     * partition is modified. Does nothing if there is no such view, or if the view already has a copy of the partition.
      */
     private void beforeChange(int part) {
         FrozenView<K, V> frozen = frozenView.get();
@@ -232,8 +233,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         private int next;
         private Iterator<Entry<K, V>> ahead = Collections.emptyIterator();
         /**
-         * The iterator that returned the last entry. It differs from {@code ahead} once {@code hasNext} has moved to
-         * the next small map.
+         * The iterator of the internal hash map that supplied the most recently returned entry; {@code remove} uses it.
+         * It differs from {@code ahead} once {@code hasNext} has moved on to the next internal map.
          */
         private Iterator<Entry<K, V>> behind = ahead;
 
@@ -385,7 +386,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** An iterator over a frozen view. */
+    /** An iterator over the entries that the map held when it was captured for a snapshot. */
     private static final class Reading<K extends @Nullable Object, V extends @Nullable Object>
             implements Iterator<Entry<K, V>> {
         private final FrozenView<K, V> frozenView;

@@ -39,7 +39,7 @@ public record Member(
         WITNESS,
         /** Receives the log but does not vote. */
         LEARNER,
-        /** Is being removed, and votes until that change completes. */
+        /** The member is being removed from the group. It still votes until the removal is complete. */
         LEAVING
     }
 
@@ -47,13 +47,16 @@ public record Member(
     public enum State {
         /** The member is the local node. */
         SELF,
-        /** Reachable and close to the end of the leader's log. */
+        /** The member is reachable, and its log is at or near the end of the leader's log. */
         SYNCED,
         /** The member is reachable, but its log lags behind the leader's. */
         LAGGING,
-        /** Silent for an election timeout. */
+        /** No message has been received from the member for an election timeout. */
         UNREACHABLE,
-        /** Unknown, because this node is not the leader and has no connection to the member. */
+        /**
+         * The member's replication state is unknown, because this node is not the leader and has no connection to the
+         * member.
+         */
         UNKNOWN
     }
 

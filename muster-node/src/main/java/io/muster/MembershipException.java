@@ -18,7 +18,7 @@ public class MembershipException extends MusterException {
         NOT_CAUGHT_UP,
         /** After the change, no majority of the voters would be reachable. Bring the unreachable voters back first. */
         NO_MAJORITY,
-        /** The request is invalid and must be changed. */
+        /** The requested membership change or leadership transfer is invalid, so retrying it cannot succeed. */
         IMPOSSIBLE,
         /** The change started but did not finish in time. It may still finish; repeat the call to wait for it. */
         UNFINISHED

@@ -281,9 +281,12 @@ public record MusterConfig(
 
     /** A node's preference for becoming leader. */
     public enum Preference {
-        /** Campaigns like any other node. */
+        /** The node starts an election after the usual election timeout, and can become leader. */
         NORMAL,
-        /** Leads only if no other node does. */
+        /**
+         * The node avoids being leader. It waits longer than other nodes before it starts an election, and transfers
+         * leadership to a {@code NORMAL} node when it can.
+         */
         RELUCTANT,
         /** Votes but never leads. */
         OBSERVER
@@ -292,9 +295,11 @@ public record MusterConfig(
     /**
      * The leadership settings of this node.
      *
-     * @param preference the preference for becoming leader
-     * @param priority the priority among normal nodes; the highest is preferred
-     * @param factor the factor by which a reluctant node waits longer than others before it campaigns
+     * @param preference how willing this node is to become leader
+     * @param priority this node's priority among the nodes with the preference {@code NORMAL}; the node with the
+     *     highest priority is preferred as leader
+     * @param factor how many times longer than other nodes this node waits before it starts an election, if its
+     *     preference is {@code RELUCTANT}
      * @param transferOnStop whether a graceful shutdown first transfers leadership
      */
     public record Leadership(Preference preference, int priority, int factor, boolean transferOnStop) {
@@ -416,8 +421,8 @@ public record MusterConfig(
     public record Calls(Duration writeTimeout, Duration readTimeout, Consistency readDefault) {}
 
     /**
-     * How long retries are deduplicated, in log time. The values are written to the log with each use, so replicas
-     * agree even if their configurations differ.
+     * The settings for detecting retried writes. Durations are measured by the timestamps of log entries. The values
+     * are written to the log with each use, so replicas agree even if their configurations differ.
      *
      * @param timeout the idle time after which a client session may expire
      * @param idempotencyWindow how long the result of an idempotency key is kept

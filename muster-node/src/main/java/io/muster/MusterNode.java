@@ -158,7 +158,8 @@ public final class MusterNode implements AutoCloseable {
      *
      * @param name the group name
      * @throws IllegalArgumentException if this node has no such group
-     * @throws GroupException instead, if groups can be created at run time; see {@link Builder#kind}
+     * @throws GroupException in place of {@code IllegalArgumentException}, if this node supports creating groups at run
+     *     time; see {@link Builder#kind}
      */
     public Group group(String name) {
         return running.group(name);
@@ -181,8 +182,8 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the same status as {@link #status(String)}, but with a digest of 0. Use it for probes and frequent
-     * polling.
+     * Returns a group's status like {@link #status(String)}, but skips computing the hash of the replicated state and
+     * reports that digest as 0. Use this method for health probes and frequent polling.
      *
      * @param group the group name
      * @return the current status, at a cost independent of the size of the state
@@ -253,13 +254,16 @@ public final class MusterNode implements AutoCloseable {
         return running.awaitLeader(group, timeout);
     }
 
-    /** {@return futures for conditions of the first group, such as a leader, a member or an index} */
+    /**
+     * {@return an object for waiting until a condition holds in this node's first registered group} For example, a
+     * caller can wait until a leader is elected, a member is reachable or a log index is applied.
+     */
     public Conditions when() {
         return running.when(firstGroup());
     }
 
     /**
-     * {@return futures for conditions of a group, like {@link #when()}}
+     * {@return an object for waiting until a condition holds in the given group, such as that a leader is elected}
      *
      * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
@@ -279,8 +283,9 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the claims of a node's current ticket, as this node has verified them. The names of nested JWT claims are
-     * joined with dots. The result differs between nodes and over time, so a state machine must not depend on it.
+     * Returns the claims that this node has verified in the given node's current ticket. A ticket is the credential,
+     * such as a JWT, that a node presents to its peers. The names of nested JWT claims are joined with dots. The result
+     * differs between nodes and over time, so a state machine must not depend on it.
      *
      * @param nodeId the id of a connected peer or of this node
      * @return the values of each claim, empty without a valid ticket; the call does not block
@@ -545,9 +550,11 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds an authenticator that every peer must pass. The node needs a secret or a certificate too.
+         * Adds an authenticator that must accept each peer before the peer may connect. The node must also be
+         * configured with a shared secret or a TLS certificate.
          *
-         * @param authenticator called after the check of {@code muster.auth.jwt.*} and those added before it
+         * @param authenticator called after the built-in JWT check ({@code muster.auth.jwt.*}) and after the
+         *     authenticators added earlier
          * @return this builder
          */
         public Builder authenticator(PeerAuthenticator authenticator) {

@@ -27,6 +27,6 @@ public @interface ObjectGraph {
      */
     Class<?>[] allow() default {};
 
-    /** {@return packages whose classes are all allowed, including those of their subpackages} */
+    /** {@return the packages whose classes the annotated object graph may contain} Subpackages are included. */
     String[] allowPackages() default {};
 }

@@ -2,10 +2,19 @@ package io.muster;
 
 /** A set of defaults for unset keys. A preset changes only values, never behaviour. The default is production. */
 public enum Preset {
-    /** For one developer machine: loopback, short election timeouts, data in files. */
+    /**
+     * The defaults for a single developer machine: the node uses the loopback address and short election timeouts, and
+     * stores its data in files.
+     */
     DEVELOPMENT,
-    /** For automated tests: loopback, the shortest election timeouts, data in memory. */
+    /**
+     * The defaults for automated tests: the node uses the loopback address and the shortest election timeouts, and
+     * keeps its data in memory.
+     */
     TESTING,
-    /** For real clusters: all interfaces, long election timeouts, an fsync before every acknowledgement. */
+    /**
+     * The defaults for real clusters: the node listens on all network interfaces, uses long election timeouts, and
+     * fsyncs each write before acknowledging it.
+     */
     PRODUCTION
 }

@@ -11,7 +11,7 @@ public class ReentrantCallException extends MusterException {
     public static final String CODE = "MUSTER-0114";
 
     /**
-     * Creates an exception for a rejected call.
+     * Creates an exception for a blocking call that was made from inside a command or a query.
      *
      * @param call what was called, such as {@code a write}
      */

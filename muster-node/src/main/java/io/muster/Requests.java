@@ -13,7 +13,10 @@ public interface Requests {
     /** The maximum size of a request body or a result: 1 MiB. */
     int BODY_BYTES_MAX = 1 << 20;
 
-    /** The maximum number of open requests from one node to another. Their bodies may total 64 MiB. */
+    /**
+     * The maximum number of unanswered requests from one node to another. The bodies of these requests may total at
+     * most 64 MiB.
+     */
     int OPEN_MAX = 1_000;
 
     /**

@@ -14,9 +14,10 @@ public class SessionExpiredException extends MusterException {
     public static final String CODE = "MUSTER-0107";
 
     /**
-     * Creates an exception for an expired deduplication record.
+     * Creates an exception for a command whose outcome is unknown, because the cluster no longer remembers whether it
+     * has applied the command.
      *
-     * @param text which record is missing
+     * @param text a description of what has expired
      * @param commandId id of the call
      */
     public SessionExpiredException(String text, @Nullable CommandId commandId) {

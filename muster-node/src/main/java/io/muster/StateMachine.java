@@ -31,15 +31,17 @@ public interface StateMachine<C, R extends @Nullable Object> {
      * Applies a committed command.
      *
      * @param command the decoded command, which is not shared
-     * @param context position, log time and deterministic sources of this command
+     * @param context supplies the command's log index, timestamp and random numbers, which are the same on every
+     *     replica
      * @return the result for the caller, which may be null
      * @throws Exception a failure that is the same on every replica; it is rethrown to the caller
      */
     R apply(C command, ApplyContext context) throws Exception;
 
     /**
-     * Called after each batch of entries, under the rules of {@link io.muster.spi.CommandHandler#batchApplied}. Commit
-     * here what {@link #apply} has gathered in {@code transient} fields for a store of your own.
+     * Called after each batch of log entries has been applied. If {@link #apply} buffers changes for an external store
+     * in {@code transient} fields, commit them here. The rules of {@link io.muster.spi.CommandHandler#batchApplied}
+     * apply.
      *
      * @param first the index of the first entry
      * @param last the index of the last entry

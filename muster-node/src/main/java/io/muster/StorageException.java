@@ -17,7 +17,7 @@ public class StorageException extends MusterException {
 
     /** The kind of storage failure. */
     public enum Reason {
-        /** No space left. */
+        /** The disk has no space left. */
         DISK_FULL("MUSTER-0201"),
         /** A write or fsync failed, and the log is no longer used. */
         FAILED("MUSTER-0202"),

@@ -8,7 +8,8 @@ package io.muster;
  */
 public interface Subscriber {
     /**
-     * Receives one notice. The local state includes its entry, and possibly later ones.
+     * Receives an object that a command published while it was applied. The local state already reflects that command,
+     * and possibly later ones.
      *
      * @param index the log index of the command that published it
      * @param notice the published object, which all subscribers share

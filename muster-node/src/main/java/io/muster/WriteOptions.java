@@ -53,7 +53,8 @@ public record WriteOptions(
     }
 
     /**
-     * {@return a copy with the given command id, for retrying that call}
+     * {@return a copy of these options with the given command id} Writes that share an id are treated as retries of one
+     * call.
      *
      * @param value id of the logical call
      */

@@ -103,7 +103,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void aRejectedCommandInABulkWritePublishesNothingAndTheOtherCommandsStillApply() throws Exception {
+    void aBulkWriteDropsTheNotificationsOfARejectedCommandAndAppliesTheOtherCommands() throws Exception {
         CommandHandler echo = (command, context) -> {
             context.publish(command.length);
             if (command.length == 0) {

@@ -50,7 +50,7 @@ class LargeMapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void behavesLikeAHashMapAndFrozenViewsNeverChange(long seed) {
+    void aLargeMapBehavesLikeAHashMapAndItsFrozenViewsNeverChange(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LargeMap<@Nullable String, Integer> map = new LargeMap<>();
         Map<@Nullable String, Integer> model = new HashMap<>();
@@ -78,7 +78,7 @@ class LargeMapTest {
     }
 
     @Test
-    void aFrozenViewIsReadableWhileTheMapChanges() {
+    void aFrozenViewKeepsItsValuesWhileAnotherThreadChangesTheMap() {
         int entries = 50_000;
         LargeMap<String, Integer> map = of(entries);
         for (int round = 0; round < 5; round++) {
@@ -95,7 +95,7 @@ class LargeMapTest {
     }
 
     @Test
-    void neitherFreezingNorALaterChangeCopiesTheMap() {
+    void freezingAMapAndThenChangingOneEntryDoesNotCopyTheWholeMap() {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         LargeMap<String, Integer> map = of(200_000);
         long before = threads.getCurrentThreadAllocatedBytes();

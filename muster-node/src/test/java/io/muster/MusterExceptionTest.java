@@ -98,7 +98,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void codesAreUniqueAndStartTheMessage() {
+    void everyExceptionMessageStartsWithAUniqueErrorCode() {
         Set<String> codes = new TreeSet<>();
         for (MusterException e : samples()) {
             assertTrue(codes.add(e.code()), e.code() + " is used twice");
@@ -109,7 +109,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void errorPageListsExactlyTheCodesInTheSources() throws IOException {
+    void theErrorDocumentationListsExactlyTheErrorCodesUsedInTheSourceCode() throws IOException {
         Set<String> codes =
                 samples().stream().map(MusterException::code).collect(Collectors.toCollection(TreeSet::new));
         for (Path module : List.of(
@@ -152,7 +152,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void theErrorPageMatchesTheOutcomeAndRetryFlagOfEachClass() throws IOException {
+    void theErrorDocumentationStatesTheCorrectOutcomeAndRetryabilityOfEachException() throws IOException {
         Map<String, String> sections = sections();
         for (MusterException e : samples()) {
             String section = sections.getOrDefault(e.code(), "");
@@ -179,7 +179,7 @@ class MusterExceptionTest {
     }
 
     @Test
-    void outcomesTellWhetherTheCommandMayHaveBeenApplied() {
+    void eachExceptionReportsWhetherItsCommandMayHaveBeenApplied() {
         Map<Outcome, Set<String>> byOutcome = samples().stream()
                 .collect(Collectors.groupingBy(
                         MusterException::outcome,

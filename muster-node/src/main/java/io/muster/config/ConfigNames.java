@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Detects misspelled and unknown configuration keys, which would otherwise be ignored silently. */
 final class ConfigNames {
     /**
-     * The length from which a name may differ from a configuration key in two letters and still count as a misspelling
-     * of it. A shorter name may differ in only one.
+     * The name length that decides how many wrong letters still count as a misspelling of a configuration key. A
+     * shorter name may have one wrong letter, and any other name may have two.
      */
     private static final int SHORT = 15;
 
@@ -149,8 +149,9 @@ final class ConfigNames {
     }
 
     /**
-     * Corrects one typing error in a word of a security key. A substituted letter in "muster" is not corrected, because
-     * it may form another word, such as "master".
+     * Returns "muster", "secret", "keystore" or "certificate" if {@code word} is that word with one typo, and otherwise
+     * returns {@code word} unchanged. A substituted letter in "muster" is not corrected, because it may form another
+     * word, such as "master".
      */
     private static String corrected(String word) {
         return Stream.of("muster", "secret", "keystore", "certificate")
@@ -210,7 +211,10 @@ final class ConfigNames {
         return name.length() < SHORT ? 1 : 2;
     }
 
-    /** Returns the key that a name was probably meant to be, or null if it is far from all keys. */
+    /**
+     * Returns the configuration key that an unknown property name probably misspells, or null if no key is similar.
+     * {@code words} is the property name split into words.
+     */
     private static @Nullable ConfigKey<?> meant(List<String> words) {
         String letters = String.join("", words);
         ConfigKey<?> found = null;

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** Checks the rules between the keys of a parsed configuration. */
 final class ConfigRules {
-    /** The bytes that the log and a frame add to a command. */
+    /**
+     * The allowance, in bytes, for the headers that are added to a command when it is written to the log or sent over
+     * the network.
+     */
     static final long ENVELOPE_BYTES = 1 << 10;
 
     private final ConfigValues values;

@@ -134,7 +134,10 @@ public final class ConfigText {
         return peer(text, DEFAULT_PORT);
     }
 
-    /** Reads {@code [id=][tcp://]host[:port]}, with an IPv6 host in brackets. {@code id@} equals {@code id=}. */
+    /**
+     * Parses a peer address of the form {@code [id=][tcp://]host[:port]}. An IPv6 host must be in brackets. The prefix
+     * {@code id=} may also be written as {@code id@}.
+     */
     static MusterConfig.Peer peer(String text, int defaultPort) {
         String value = withoutScheme(text.strip());
         int separator = value.indexOf(value.contains("=") ? '=' : '@');
@@ -201,7 +204,10 @@ public final class ConfigText {
                 "port '" + shown(digits) + "' in '" + shown(text) + "': use a number from 1 to 65535");
     }
 
-    /** Validates labels and drops duplicates. */
+    /**
+     * Splits the items at spaces into node labels, and returns the labels without duplicates. Throws {@code
+     * IllegalArgumentException} if a label is malformed or the labels are too long in total.
+     */
     public static List<String> labels(List<String> items) {
         List<String> labels = items.stream()
                 .flatMap(item -> Stream.of(item.split(" ", -1)))
@@ -239,13 +245,14 @@ public final class ConfigText {
     }
 
     /**
-     * Returns whether a value looks like a service link, which Kubernetes puts into a variable named after the service.
+     * Returns whether a value is a URL such as {@code tcp://10.0.0.1:80}. Kubernetes injects such URLs, called service
+     * links, into environment variables named after a service, so they can set a configuration key by accident.
      */
     static boolean serviceLink(String text) {
         return text.matches("(tcp|udp|sctp)://.*");
     }
 
-    /** Shortens a value to 60 characters for a message. */
+    /** Truncates a configuration value after 60 characters, for display in an error or warning. */
     public static String shown(String text) {
         return text.length() > 60 ? text.substring(0, 60) + "..." : text;
     }

@@ -50,7 +50,7 @@ public final class ConfigValues {
         error(number, key.name(), text);
     }
 
-    /** Reports an error if a key is set without any of the keys that it depends on. */
+    /** Reports a configuration error if {@code key} is set but none of the keys in {@code oneOf} is. */
     public void requireOneOf(ConfigKey<?> key, ConfigKey<?>... oneOf) {
         if (explicit(key) != null && Stream.of(oneOf).allMatch(other -> explicit(other) == null)) {
             error(
@@ -132,8 +132,9 @@ public final class ConfigValues {
     }
 
     /**
-     * Returns a key's configured text without trimming or parsing it, or null if the key is not set. Text that looks
-     * like a Kubernetes service link is reported as an error and also yields null.
+     * Returns a key's configured text without trimming or parsing it, or null if the key is not set. Kubernetes may set
+     * a key by accident, to a service URL such as {@code tcp://10.0.0.1:80}. Unless the key holds addresses or a
+     * secret, such a URL is reported as an error and null is returned.
      */
     @Nullable
     String raw(ConfigKey<?> key) {
@@ -165,7 +166,7 @@ public final class ConfigValues {
         return clean.isEmpty() ? null : clean;
     }
 
-    /** Returns the value of a key, or its default. */
+    /** Returns the text configured for a key, or the key's default if it is unset. */
     String text(ConfigKey<?> key) {
         String value = explicit(key);
         return value == null ? key.definition().unset().under(preset) : value;
@@ -196,7 +197,9 @@ public final class ConfigValues {
         return number(key, ConfigText::size);
     }
 
-    /** Returns a size in bytes, or {@code computed} if the key is unset or invalid. */
+    /**
+     * Returns the size in bytes configured for a key, or the fallback {@code computed} if the key is unset or invalid.
+     */
     long size(ConfigKey<?> key, long computed) {
         return number(key, ConfigText::size, computed);
     }
@@ -215,7 +218,7 @@ public final class ConfigValues {
         return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);
     }
 
-    /** Returns a duration, or {@code computed} if the key is unset or invalid. */
+    /** Returns the duration configured for a key, or the fallback {@code computed} if the key is unset or invalid. */
     Duration duration(ConfigKey<?> key, Duration computed) {
         String value = explicit(key);
         if (value == null) {
@@ -262,7 +265,7 @@ public final class ConfigValues {
         return number(key, parser, parser.apply(key.definition().unset().under(preset)));
     }
 
-    /** Returns an integer, or {@code computed} if the key is unset or invalid. */
+    /** Returns the integer configured for a key, or the fallback {@code computed} if the key is unset or invalid. */
     long integer(ConfigKey<?> key, long computed) {
         return number(key, ConfigText::integer, computed);
     }

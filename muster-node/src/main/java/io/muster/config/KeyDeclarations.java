@@ -124,19 +124,23 @@ public final class KeyDeclarations {
         }
 
         /**
-         * Makes the key read its value from a record component of {@link MusterConfig}. A lookup by key and the
-         * component's accessor then always agree.
+         * Makes the configuration key take its value from the given accessor of {@link MusterConfig}. Looking up the
+         * key then always gives the same value as calling the accessor.
          */
         <U> Builder<U> component(Function<MusterConfig, U> accessor) {
             return new Builder<>(definition, true, (config, key) -> accessor.apply(config));
         }
 
-        /** Sets the default for all presets. */
+        /**
+         * Sets one default value for the configuration key, to be used in development, testing and production alike.
+         */
         public Builder<T> byDefault(String value) {
             return byDefault(value, value, value);
         }
 
-        /** Sets the default for each preset. */
+        /**
+         * Sets separate default values of the configuration key for the development, testing and production presets.
+         */
         public Builder<T> byDefault(String development, String testing, String production) {
             unset = new ConfigKeys.Default(development, testing, production, false);
             return this;
@@ -165,7 +169,10 @@ public final class KeyDeclarations {
             return new Builder<>(definition, false, ifSet).computedDefault(fallback);
         }
 
-        /** Builds the key with the description that the manual shows, and adds it to {@link KeyDeclarations#all()}. */
+        /**
+         * Finishes building the configuration key, adds it to {@link KeyDeclarations#all()} and returns it. {@code
+         * meaning} is the description that the manual shows for the key.
+         */
         public ConfigKey<T> describe(String meaning) {
             ConfigKeys.Default chosen = Objects.requireNonNull(unset, "a key needs byDefault() or optional()");
             ConfigKey<T> key = new DeclaredKey<>(definition.apply(chosen, meaning), inComponent, reader);

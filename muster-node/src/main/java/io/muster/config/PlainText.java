@@ -8,9 +8,9 @@ final class PlainText {
     private PlainText() {}
 
     /**
-     * Returns a value without surrounding space, enclosing quotes and a trailing comment.
+     * Strips surrounding white space, enclosing quotes and a trailing {@code #} comment from a configuration value.
      *
-     * @param typed the value as its source gives it
+     * @param typed the raw value, as read from a properties file or the environment
      * @return the clean value; a {@code #} within quotes or within a word stays
      */
     static String of(String typed) {

@@ -9,10 +9,10 @@ public interface Duty {
     String name();
 
     /**
-     * Runs one iteration, and returns without waiting for further work.
+     * Runs one iteration of this task's loop. Does the work that is ready, and returns without waiting for more.
      *
      * @param nowNanos the time, as {@link System#nanoTime()} counts it
-     * @return 0 if no work is known to be left; otherwise the next iteration runs at once
+     * @return 0 if no further work is known; any other value makes the next iteration run at once
      */
     int doWork(long nowNanos);
 

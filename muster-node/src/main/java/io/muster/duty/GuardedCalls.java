@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 public final class GuardedCalls {
     private static final int THREADS_MAX = 256;
     /**
-     * The maximum number of concurrent calls with the same {@code subject} argument of {@link #call}. It keeps the hung
-     * calls of one subject from taking all threads.
+     * The maximum number of concurrent calls that pass the same {@code subject} key to {@link #call}. Without this
+     * limit, calls that hang under one key could occupy all threads.
      */
     private static final int SUBJECT_THREADS_MAX = 8;
 

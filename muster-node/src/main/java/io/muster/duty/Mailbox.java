@@ -102,8 +102,8 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     /**
-     * Removes all items, passes them to the consumer in arrival order, and returns their number. Only the consuming
-     * thread calls this. It may offer an item again.
+     * Removes all items, passes them to {@code consumer} in arrival order, and returns their number. Only the consuming
+     * thread calls this. The consumer may put an item that it has received back into the mailbox.
      */
     public int drain(Consumer<? super T> consumer) {
         Item seen = top;

@@ -17,7 +17,7 @@ public final class Owner {
     }
 
     /**
-     * Makes the calling thread the owner.
+     * Makes the calling thread the owner, which is the only thread allowed to access the state that this object guards.
      *
      * @throws IllegalStateException if another thread is already the owner
      */

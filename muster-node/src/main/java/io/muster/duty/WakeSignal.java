@@ -24,7 +24,10 @@ public final class WakeSignal {
         parked = owner;
     }
 
-    /** Sets the action that wakes the owning thread, in place of unparking it. Any thread may run the action. */
+    /**
+     * Sets a custom action that wakes the waiting consumer thread. The action replaces the default of unparking that
+     * thread, and may be run by any thread.
+     */
     public void wakeBy(Runnable waking) {
         this.waking = waking;
     }
@@ -53,7 +56,7 @@ public final class WakeSignal {
         sleeping.setOpaque(false);
     }
 
-    /** Wakes the owner if it is waiting. Producers call this after they have added work. */
+    /** Wakes the consumer thread if it is waiting for work. Producers call this after they have added work. */
     public void wakeIfWaiting() {
         if (sleeping.get() && sleeping.compareAndSet(true, false)) {
             wake();

@@ -31,9 +31,15 @@ public interface Worker {
     /** Returns whether the worker has started and has not stopped. */
     boolean alive();
 
-    /** Returns how long the current iteration has made no progress, or 0 while idle; see {@link Duty#stalledNanos}. */
+    /**
+     * Returns the nanoseconds for which this worker's current loop iteration has run without making progress, or 0 if
+     * the worker is idle. See {@link Duty#stalledNanos}.
+     */
     long busyNanos(long nowNanos);
 
-    /** Returns how long ago the last iteration began. */
+    /**
+     * Returns the nanoseconds from the start of this worker's most recent loop iteration to {@code nowNanos}. The time
+     * counts whether the worker has been busy or waiting since then.
+     */
     long idleNanos(long nowNanos);
 }

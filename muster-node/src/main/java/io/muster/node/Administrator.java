@@ -58,8 +58,9 @@ final class Administrator implements Administration {
     private static final Reply NO_REPLY = new Reply(false, null);
 
     /**
-     * The outcome of a request to the leader: whether a reply arrived, and the refusal, if any. A reply without a
-     * refusal means that the change has begun or is not needed.
+     * The outcome of an administrative request to the leader, such as a membership change. {@code heard} is true if a
+     * reply arrived, and {@code refusal} is the reason if the request was refused. A reply without a refusal means that
+     * the change has begun or is not needed.
      */
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 

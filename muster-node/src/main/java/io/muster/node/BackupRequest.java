@@ -32,7 +32,10 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
     /** Operation that pauses the writes of all groups for {@code number} milliseconds; 0 ends the pause. */
     static final byte PAUSE = 3;
 
-    /** Operation that prepares a snapshot, which must be complete within {@code number} milliseconds. */
+    /**
+     * Operation that asks the receiving node to get a shard's replica ready to take a snapshot for a backup. {@code
+     * number} is the time limit for the whole snapshot, in milliseconds.
+     */
     static final byte PREPARE = 4;
 
     /** Operation that returns the group's commit index, with a timeout of {@code number} milliseconds. */

@@ -88,7 +88,10 @@ final class GroupRegistrar {
         return Math.min(parts.config().limits().groups(), held / 2);
     }
 
-    /** Waits until the local copy of the {@link GroupCatalog} includes all committed changes, and returns it. */
+    /**
+     * Returns the {@link GroupCatalog}, the replicated list of the groups created at run time. First waits until this
+     * node's copy includes all committed changes.
+     */
     private GroupCatalog currentCatalog(String name, long deadline) {
         catalogGroup().handle().catchUp(Duration.ofNanos(remainingNanos(name, deadline)));
         return Objects.requireNonNull(table.catalog());
@@ -157,8 +160,8 @@ final class GroupRegistrar {
     }
 
     /**
-     * Returns each member's data directory id by node key, as recorded in the configurations of the groups declared at
-     * startup.
+     * Returns a map from each member's numeric node identifier to the id of its data directory. The ids come from the
+     * committed Raft configurations of the groups declared at startup.
      */
     private Map<Long, Long> directoryIds() {
         Map<Long, Long> all = new TreeMap<>();

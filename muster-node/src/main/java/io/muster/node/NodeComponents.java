@@ -66,7 +66,10 @@ record NodeComponents(
                 .toList();
     }
 
-    /** Returns the statuses of all groups except the shards that are replicated on selected nodes only. */
+    /**
+     * Returns the statuses of the Raft groups that are replicated on every member. Shards that are assigned to selected
+     * nodes are left out.
+     */
     List<Status> unplaced() {
         return table.all().values().stream()
                 .filter(localGroup -> !localGroup.driver().placement().placed())
@@ -74,7 +77,9 @@ record NodeComponents(
                 .toList();
     }
 
-    /** Returns the keys of the nodes that are voters in at least one of the groups declared at startup. */
+    /**
+     * Returns the numeric identifiers of the nodes that are voters in at least one of the groups declared at startup.
+     */
     Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();
         table.staticGroups().values().stream()

@@ -184,7 +184,10 @@ final class NodeNetwork {
         }
     }
 
-    /** Returns the source of further peer addresses, or null if none is configured. */
+    /**
+     * Opens and returns the peer discovery, which looks up the addresses of other nodes, for example in DNS. Returns
+     * null if no discovery is configured.
+     */
     @Nullable
     Discovery discovery(Transport transport) {
         discovery = source.open(environment.resolver(), transport::wakeup);

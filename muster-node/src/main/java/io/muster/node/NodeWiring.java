@@ -61,7 +61,10 @@ import org.jspecify.annotations.Nullable;
 final class NodeWiring {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** The application's state machines, and the context in which they run. */
+    /**
+     * The state machines that the application supplies, with the class loader and application server context in which
+     * they run.
+     */
     record Application(
             Map<String, CommandHandler> handlers,
             Map<String, Supplier<CommandHandler>> kinds,

@@ -34,7 +34,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class OnlineBackup {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
-    /** The number of attempts after which a backup fails if some members run a release that cannot pause writes. */
+    /**
+     * The maximum number of attempts at a backup while some members run an older Muster release. Such members cannot
+     * pause writes, which a backup may need in order to capture all groups consistently.
+     */
     private static final int ATTEMPTS_WITH_OUTDATED = 3;
 
     private final BackupCall call;
@@ -144,8 +147,9 @@ final class OnlineBackup {
     }
 
     /**
-     * Returns the version of the group catalog, which changes when a group is created or deleted. The version is read
-     * under the state machine's lock, so that it is consistent with the catalog's applied log index.
+     * Returns the version number of the replicated list of groups created at run time. The version changes when a group
+     * is created or deleted. It is read under the state machine's lock, so that it is consistent with the list's
+     * applied log index.
      */
     private long version(GroupCatalog catalog) {
         LocalGroup list = parts.table().require(GroupIds.CATALOG_NAME);

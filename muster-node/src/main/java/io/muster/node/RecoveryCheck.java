@@ -16,8 +16,8 @@ import java.util.List;
  */
 final class RecoveryCheck {
     /**
-     * The text by which a recovery failure is recognized as a possible rename of a stored field or method. The
-     * decoder's error message contains this advice in that case.
+     * The advice that the decoder puts in its error message when stored data names a field or method that may have been
+     * renamed. Startup looks for this text to recognize such a recovery failure.
      */
     private static final String RENAME_REMEDY = "add @Formerly(";
 

@@ -174,8 +174,8 @@ final class RemoteSnapshots {
         }
 
         /**
-         * Asks the other node to release the snapshot. If the request is lost, that node releases it after an idle
-         * timeout.
+         * Asks the remote node to close the snapshot that it keeps open for this backup. If the request is lost, that
+         * node closes the snapshot after an idle timeout.
          */
         @Override
         public void close() {

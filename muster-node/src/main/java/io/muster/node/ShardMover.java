@@ -163,8 +163,8 @@ final class ShardMover {
     }
 
     /**
-     * Transfers the leadership of a shard to the node with the given key, or to any other voter if the key is 0. Blocks
-     * until the new leader is known.
+     * Transfers the leadership of a shard and blocks until the new leader is known. {@code key} is the numeric
+     * identifier of the target node, or 0 for any other voter.
      */
     void transfer(LocalGroup shard, long key, Duration timeout) {
         long present = shard.driver().placement().report().leader();

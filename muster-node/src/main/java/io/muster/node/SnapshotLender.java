@@ -139,7 +139,8 @@ final class SnapshotLender {
     }
 
     /**
-     * Prepares a snapshot for another node's backup and keeps it open. No thread is held while the snapshot is written.
+     * Prepares a snapshot of a local shard and keeps it open, so that another node can copy it into a backup. No thread
+     * blocks waiting for the snapshot to be written.
      */
     private void lend(Key key, BackupRequest request, CompletableFuture<byte[]> answer) {
         LocalGroup shard = parts.groups().values().stream()

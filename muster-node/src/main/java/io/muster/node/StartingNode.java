@@ -272,7 +272,10 @@ final class StartingNode implements RunningNode {
         }
     }
 
-    /** The task that repeatedly polls the startup phase, such as cluster formation, before the event loop starts. */
+    /**
+     * The loop that runs while a starting node waits for its peers, for example to form a cluster. When the wait is
+     * over, the loop creates the running node and stops.
+     */
     private final class StartupDuty implements Duty {
         private boolean listens = true;
 

@@ -39,8 +39,9 @@ final class StoppingPeers {
     }
 
     /**
-     * Returns whether a peer has reported that it is shutting down. If not, asks the peer again when a request is due,
-     * without waiting for the reply. Always returns false for a peer whose Muster release does not support the request.
+     * Returns whether a peer has reported that it is shutting down. Until it has, this method periodically sends the
+     * peer a query, without waiting for the reply. Always returns false for a peer whose Muster release does not
+     * support the query.
      */
     boolean contains(String peer) {
         CompletableFuture<byte[]> answer = answers.get(peer);

@@ -26,7 +26,10 @@ final class WritePauses {
         this.loop = loop;
     }
 
-    /** Pauses writes for a backup attempt, or ends its pause if the length is zero. */
+    /**
+     * Pauses writes for {@code length} in the groups that this node leads, on behalf of the backup attempt with the
+     * given id. A length of zero ends that attempt's pause.
+     */
     void set(long attempt, Duration length) {
         long end = parts.environment().nanoTime() + Math.min(length.toNanos(), LONGEST.toNanos());
         loop.offer(new Request.Run(() -> apply(attempt, end)));

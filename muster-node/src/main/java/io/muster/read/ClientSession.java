@@ -68,7 +68,8 @@ public interface ClientSession {
     void forget(SessionToken token);
 
     /**
-     * Encodes this session as tokens separated by dots.
+     * Encodes this session as text that a client can send with its next request. The text consists of dot-separated
+     * tokens, each holding the log position last seen in one group.
      *
      * @return at most {@value #LENGTH_MAX} characters that are safe in headers and cookies; empty for an empty session
      */

@@ -28,7 +28,7 @@ public record SessionToken(UUID cluster, String group, long index) {
     private static final int GROUP_AT = 1 + 2 * Long.BYTES + Long.BYTES;
     private static final int GROUP_LENGTH_MAX = 63;
 
-    /** Checks the name of the group and the index. */
+    /** Checks that the group name is valid and that the log index is not negative. */
     public SessionToken {
         if (index < 0 || !isGroupName(group)) {
             throw new SessionTokenException(
@@ -91,7 +91,10 @@ public record SessionToken(UUID cluster, String group, long index) {
                 .encodeToString(out.putLong(index).put(name).array());
     }
 
-    /** Truncates untrusted text and replaces the characters that are unsafe in a log. */
+    /**
+     * Returns untrusted text in a form that is safe to show in an error message. The text is cut after 40 characters,
+     * and anything but printable ASCII becomes a question mark.
+     */
     static String shown(String text) {
         String safe = text.replaceAll("[^\\x20-\\x7E]", "?");
         return safe.length() <= 40 ? safe : safe.substring(0, 40) + "..";

@@ -23,19 +23,20 @@ public interface BlobStore extends AutoCloseable {
     }
 
     /**
-     * Stores a value.
+     * Stores a value and returns the id with which to read it.
      *
-     * @param group the group that it belongs to; its values are mostly read in the order in which they were stored
+     * @param group the name of the Raft group that owns the value; a group's values are mostly read in the order in
+     *     which they were stored
      * @param value the bytes, which the caller does not change afterwards
      * @return an id that no other value of the group has had
      */
     long put(String group, byte[] value);
 
     /**
-     * Stores a value, or reuses an identical value that an earlier process stored. Each old value is reused at most
-     * once.
+     * Stores a value, or reuses an identical value that was stored before the node restarted. Each old value is reused
+     * at most once.
      *
-     * @param group the group that it belongs to
+     * @param group the name of the Raft group that owns the value
      * @param digest a hash that identifies the value
      * @param value the bytes, which the caller does not change afterwards
      * @return an id that no other value of the group has
@@ -45,31 +46,34 @@ public interface BlobStore extends AutoCloseable {
     }
 
     /**
-     * Removes the values that an earlier process stored and that {@link #putOrClaim} has not reused.
+     * Removes a group's values that were stored before the node restarted and that {@link #putOrClaim} has not reused.
      *
-     * @param group their group
+     * @param group the name of the Raft group that owns the values
      */
     default void freeUnclaimed(String group) {}
 
-    /** Closes the store, and may keep its values for the next process. */
+    /**
+     * Closes the store. Unlike {@code close}, this may leave the stored values on disk so that the node can reuse them
+     * after a restart.
+     */
     default void closeForReuse() {
         close();
     }
 
     /**
-     * Reads a value.
+     * Reads a value from the store.
      *
-     * @param group its group
-     * @param id its id, which has not been freed
+     * @param group the name of the Raft group that owns the value
+     * @param id the id under which the value is stored; the value must not have been removed
      * @return the bytes, which the caller must not change
      */
     byte[] get(String group, long id);
 
     /**
-     * Removes a value.
+     * Removes a value from the store.
      *
-     * @param group its group
-     * @param id its id
+     * @param group the name of the Raft group that owns the value
+     * @param id the id under which the value is stored
      */
     void free(String group, long id);
 

@@ -26,9 +26,9 @@ public interface CommandHandler {
         }
 
         /**
-         * Returns a set with only the number 0, which no command has, to tell peers that this node can apply no
-         * command. An empty set would mean that the commands are not declared, and the leader would then not check
-         * them.
+         * Tells peers that this handler supports no command types, by returning only the unused type number 0. An empty
+         * set would not do: it means that the supported types are undeclared, so the leader would skip its
+         * compatibility check.
          */
         @Override
         public Set<Integer> commands() {
@@ -51,7 +51,8 @@ public interface CommandHandler {
      * Applies a committed command.
      *
      * @param command the encoded command; the handler takes ownership of the array
-     * @param context position, log time and deterministic sources of this command
+     * @param context supplies the command's log index, timestamp and random numbers, which are the same on every
+     *     replica
      * @return the encoded value or failure; the caller takes ownership of the array
      * @throws io.muster.CommandRejectedException if the bytes are not a command of this group in any build; the state
      *     must be unchanged, and the rejection is the outcome on every replica
@@ -86,9 +87,9 @@ public interface CommandHandler {
      * Tells this handler whether a backup is waiting for a snapshot of this replica. Called on the applier thread,
      * possibly with the same value as before.
      *
-     * <p>A backup must be consistent across groups as of one instant, which follows the first call with true. The
-     * snapshots are taken some time after that instant. While a backup is pending, a handler must therefore keep any
-     * data that it would normally discard because another group has progressed.
+     * <p>A backup holds the state of all groups as of one instant, which is chosen after the first call with true. The
+     * snapshots are taken some time after that instant. While a backup is pending, a handler must therefore not discard
+     * data because of progress in another group: the backup may not include that progress.
      *
      * @param pending false once the state has been frozen or saved, or the backup has given up
      */
@@ -204,8 +205,9 @@ public interface CommandHandler {
     }
 
     /**
-     * Captures the current state much faster than writing it, so that another thread can write it while commands are
-     * applied. Tried before {@link #save}.
+     * Captures a point-in-time view of the state, so that another thread can write it to a snapshot while further
+     * commands are applied. Capturing must be much faster than writing. The node tries this method before {@link
+     * #save}.
      *
      * @return a writer of what {@code save} would write now, or null to use {@code save}
      */
@@ -246,10 +248,11 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns a fingerprint of the code of this handler. Muster compares results and digests only between replicas with
-     * the same fingerprint, so change it in a release that changes either.
+     * Returns a number that identifies the version of this handler's code. Muster compares command results and state
+     * hashes only between replicas that return the same number. Change the number in any release that produces
+     * different results or hashes.
      *
-     * @return the fingerprint; 0 by default
+     * @return the number; 0 by default
      */
     default long release() {
         return 0;
@@ -266,7 +269,8 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns the digest that replicas compare periodically. It may read the whole state.
+     * Returns the hash of the state that replicas compare periodically to detect divergence. An implementation may read
+     * the whole state to compute it.
      *
      * @return {@link #digest()} by default
      */

@@ -15,10 +15,11 @@ public interface ContextCarrier {
     Map<String, String> capture();
 
     /**
-     * Sets values on the calling thread, which is about to run the application's code.
+     * Installs previously captured context values, such as a tenant, on the current thread before it runs application
+     * code.
      *
      * @param values what all carriers have captured; it may be empty
-     * @return an action that undoes this, which is run on the same thread
+     * @return an action that restores the thread's previous context; it is run on the same thread
      */
     Runnable restore(Map<String, String> values);
 }

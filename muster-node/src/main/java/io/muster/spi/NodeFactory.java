@@ -130,8 +130,8 @@ public interface NodeFactory {
      * Verifies a backup that may be encrypted; this implements {@link Backup#verify(InputStream, Path)}.
      *
      * @param in the backup
-     * @param keyFile the file of keys
-     * @return its description
+     * @param keyFile the file that holds the decryption keys
+     * @return the description of the backup
      */
     default Backup verify(InputStream in, Path keyFile) {
         throw new UnsupportedOperationException(getClass().getName() + " decrypts no backups");

@@ -19,10 +19,11 @@ import java.util.stream.Collectors;
 @FunctionalInterface
 public interface PeerAuthenticator {
     /**
-     * Checks the tickets of a peer, or those of this node to learn its own claims.
+     * Decides whether a peer may connect, based on the credentials (tickets) that it has presented. This method is also
+     * called with the local node's tickets, to obtain the local node's claims.
      *
      * @param peer the node and the tickets that it has presented
-     * @return the verdict; refusing tickets that were accepted before closes their connections
+     * @return the verdict; if a peer that was accepted earlier is refused, its connections are closed
      * @throws Exception if no decision is possible now
      */
     Verdict authenticate(Peer peer) throws Exception;
@@ -55,7 +56,8 @@ public interface PeerAuthenticator {
      * The verdict that a node may connect.
      *
      * @param expiry when its connections are closed unless it is accepted again; {@link Instant#MAX} for never
-     * @param claims what {@link io.muster.MusterNode#claims} returns; they replace earlier claims of the same names
+     * @param claims the verified attributes of the node, which {@link io.muster.MusterNode#claims} returns; they
+     *     replace earlier claims of the same names
      */
     record Accepted(Instant expiry, Map<String, List<String>> claims) implements Verdict {
         /** Creates a verdict with a deep, unmodifiable copy of the claims. The expiry must not be null. */

@@ -40,7 +40,8 @@ public interface RunningNode extends AutoCloseable {
     ClusterStatus status(String group);
 
     /**
-     * Returns the same status as {@link #status}, but with a digest of 0. This is cheap for a state of any size.
+     * Returns a group's status like {@link #status}, but skips computing the hash of the replicated state and reports
+     * that digest as 0. This is cheap for a state of any size.
      *
      * @param group the group name
      * @return the current status, without waiting for other nodes
@@ -112,7 +113,8 @@ public interface RunningNode extends AutoCloseable {
     }
 
     /**
-     * {@return the verified claims of a node's ticket; see {@link io.muster.MusterNode#claims}}
+     * {@return the verified claims of the credential, such as a JWT, with which a node has authenticated} See {@link
+     * io.muster.MusterNode#claims}.
      *
      * @param nodeId the id of a peer or of this node
      */

@@ -7,31 +7,33 @@ import io.muster.Subscriber;
  * Muster's services: both methods run on a node's own threads, and must neither block nor call user code.
  */
 public interface ScreeningSubscriber extends Subscriber {
-    /** The action to take for a notice, which is an object that a command has published during apply. */
+    /** What to do with a notification that the state machine has published, as decided by {@code screen}. */
     enum Verdict {
         /**
-         * Screening has fully handled the notice that a command published, so it is not delivered to the subscriber.
+         * The {@code screen} method has fully handled the object that a command published, so the object is not passed
+         * on to {@code Subscriber.notice}.
          */
         DONE,
         /** The object that the command published is passed on to {@link Subscriber#notice}. */
         DELIVER,
         /**
-         * Makes the leader send its new commit index to the followers at once, because a caller on another node may be
-         * waiting for the notice that the command published.
+         * Makes the leader send its new commit index to the followers at once. They then apply the command sooner,
+         * which helps a caller on another node that waits for a notification from that command.
          */
         ANNOUNCE
     }
 
     /**
-     * {@return the action to take for an object that a command has published} Called without the group's lock.
+     * Inspects an object that a command has published, and returns what to do with it, such as deliver it to this
+     * subscriber. Called on the thread that applies commands, without holding the lock on the group's state.
      *
      * @param notice the published object
      */
     Verdict screen(Object notice);
 
     /**
-     * {@return whether a caller is waiting for a notice from this group} If none is, a follower may delay applying
-     * committed entries until its next timer tick.
+     * {@return whether a caller is waiting for a notification from the group's state machine} If none is, a follower
+     * may delay applying committed entries until its next timer tick.
      */
     default boolean isWaiting() {
         return false;

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  */
 public interface SnapshotIn {
     /**
-     * Returns whether the next part has the given name. Use it for parts that not every version writes.
+     * Returns whether the next part of the snapshot has the given name. Use this method for optional parts, such as
+     * those that older versions of the application did not write.
      *
      * @param name the part name
      * @return true if that part is next
@@ -19,9 +20,9 @@ public interface SnapshotIn {
     boolean has(String name);
 
     /**
-     * Reads one value.
+     * Reads the single value stored in the named part of the snapshot.
      *
-     * @param <T> its type
+     * @param <T> the type of the value
      * @param name the part name
      * @param type class of the value
      * @return the value
@@ -29,17 +30,17 @@ public interface SnapshotIn {
     <T> T value(String name, Class<T> type);
 
     /**
-     * Reads values one by one.
+     * Reads a sequence of values from the named part of the snapshot, and passes them to a consumer one by one.
      *
-     * @param <T> their type
+     * @param <T> the type of the values
      * @param name the part name
      * @param type class of the values
-     * @param each receives a value
+     * @param each called once for each value
      */
     <T> void values(String name, Class<T> type, Consumer<? super T> each);
 
     /**
-     * Reads the entries of a map one by one.
+     * Reads key-value pairs from the named part of the snapshot, and passes them to a consumer one by one.
      *
      * @param <K> type of keys
      * @param <V> type of values
@@ -51,9 +52,9 @@ public interface SnapshotIn {
     <K, V> void entries(String name, Class<K> keys, Class<V> values, BiConsumer<? super K, ? super V> each);
 
     /**
-     * Replaces the content of a collection by the values that were written.
+     * Reads a sequence of values from the named part of the snapshot into a collection, replacing its content.
      *
-     * @param <T> their type
+     * @param <T> the type of the values
      * @param name the part name
      * @param type class of the values
      * @param into the target, which is cleared first
@@ -64,7 +65,7 @@ public interface SnapshotIn {
     }
 
     /**
-     * Replaces the content of a map by the entries that were written.
+     * Reads key-value pairs from the named part of the snapshot into a map, replacing its content.
      *
      * @param <K> type of keys
      * @param <V> type of values

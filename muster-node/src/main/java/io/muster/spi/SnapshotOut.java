@@ -14,9 +14,9 @@ import java.util.Map;
  */
 public interface SnapshotOut {
     /**
-     * Writes one value.
+     * Writes one value as a named part of the snapshot.
      *
-     * @param <T> its type
+     * @param <T> the type of the value
      * @param name the part name
      * @param type class of the value
      * @param value the value
@@ -24,9 +24,9 @@ public interface SnapshotOut {
     <T> void value(String name, Class<T> type, T value);
 
     /**
-     * Writes a sequence of values.
+     * Writes a sequence of values as a named part of the snapshot.
      *
-     * @param <T> their type
+     * @param <T> the type of the values
      * @param name the part name
      * @param type class of the values
      * @param values the values, which may be produced lazily
@@ -34,7 +34,7 @@ public interface SnapshotOut {
     <T> void values(String name, Class<T> type, Iterable<? extends T> values);
 
     /**
-     * Writes the entries of a map.
+     * Writes the entries of a map as a named part of the snapshot.
      *
      * @param <K> type of keys
      * @param <V> type of values

@@ -16,7 +16,7 @@ public interface SystemTasks {
      * threads.
      *
      * @param host starts the threads
-     * @return the tasks of that host
+     * @return a task runner that uses the threads of {@code host}
      */
     static SystemTasks on(Host host) {
         return new SystemTasks() {

@@ -22,10 +22,11 @@ public interface Tracer {
     Span start(String trace, String name, Map<String, String> attributes);
 
     /**
-     * Starts a span under a remote parent, or as {@link #start(String, String, Map)} does if there is none.
+     * Starts a span as a child of a span that may come from another process. If {@code parent} is null, this method
+     * behaves like {@link #start(String, String, Map)}.
      *
-     * @param parent a value of {@link #traceParent}, or null
-     * @param trace the key of the trace without a parent
+     * @param parent the parent span as returned by {@link #traceParent}, or null
+     * @param trace the key that identifies the trace if there is no parent
      * @param name the name of the operation
      * @param attributes the attributes of the span
      * @return the span, which the caller must end

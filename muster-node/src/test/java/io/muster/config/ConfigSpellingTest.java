@@ -118,7 +118,7 @@ class ConfigSpellingTest {
             muster.data.dir | file:///var/my%20data | /var/my data
             muster.data.dir | file:data | data
             """)
-    void alternativeSpellingsEqualTheCanonicalValue(String key, String typed, String clean) {
+    void alternativeSpellingsOfAValueYieldTheSameConfiguration(String key, String typed, String clean) {
         assertEquals(read(key, clean).orThrow(), read(key, typed).orThrow());
     }
 
@@ -176,7 +176,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void kubernetesProfileAndHelperVariablesAreNotReportedAsUnknownKeys() {
+    void unrelatedVariablesSuchAsThoseOfKubernetesAreNotReportedAsUnknownKeys() {
         assertEquals(
                 read(PEERS, THREE),
                 read(
@@ -209,7 +209,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void theTildeIsTheHomeDirectory() {
+    void aLeadingTildeInTheDataDirectoryPathExpandsToTheHomeDirectory() {
         assertEquals(
                 Path.of(System.getProperty("user.home"), "muster"),
                 read(DIRECTORY, "~/muster").orThrow().storage().dataDirectory());
@@ -217,7 +217,7 @@ class ConfigSpellingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"data # of n1", "$HOME"})
-    void anExistingDataDirectoryWithAHashOrDollarSignIsAcceptedWithAWarning(String name) {
+    void aHashOrDollarSignInThePathOfAnExistingDataDirectoryCausesOnlyAWarning(String name) {
         Path literal = directory.resolve(name);
         single().dataDirectory(literal).start().close();
         MusterConfig.Reading reading = read(DIRECTORY, literal.toString());
@@ -226,7 +226,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void restartedNodeKeepsTheQuotesInItsClusterNameAndStillWorksWithNodesThatStripThem() {
+    void nodesThatKeepTheQuotesInTheClusterNameWorkWithNodesThatStripThem() {
         try (Cluster cluster = Cluster.of(directory, 3).with("muster.cluster.name", "\"orders\" # ours")) {
             cluster.startFirst(2);
             cluster.leader().write("a");
@@ -241,7 +241,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void portDefaultsToThatOfTheNodesOwnPeerEntryOnlyForALoopbackAddress() {
+    void aNodeTakesItsDefaultPortFromThePeerListOnlyIfItsListedAddressIsLoopback() {
         MusterConfig.Reading loopback = read(PEERS, "n1=localhost:7001");
         assertEquals(7001, loopback.orThrow().node().port());
         assertEquals(List.of(), loopback.warnings());

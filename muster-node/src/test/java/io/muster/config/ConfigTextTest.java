@@ -54,7 +54,7 @@ class ConfigTextTest {
 
     @ParameterizedTest
     @CsvSource({"5%, 5", "0%, 0", "0, 0", "' 12 % ', 12", "007%, 7"})
-    void readsWholePercentages(String text, long percent) {
+    void wholeNumberPercentagesAreParsed(String text, long percent) {
         assertEquals(percent, ConfigText.percent(text));
     }
 
@@ -66,7 +66,7 @@ class ConfigTextTest {
     }
 
     @Test
-    void readsPeersWithAndWithoutIds() {
+    void peerAddressesAreParsedWithOrWithoutANodeId() {
         assertEquals(new MusterConfig.Peer("n1", "h1", 9993), ConfigText.peer(" n1 = h1:9993 "));
         assertNull(ConfigText.peer("h1:1").id());
         MusterConfig.Peer six = ConfigText.peer("n2=[::1]:65535");
@@ -93,7 +93,7 @@ class ConfigTextTest {
                 "http://h1:9993",
                 "n1=h[1:9993"
             })
-    void anInvalidPeerIsRejected(String text) {
+    void aMalformedEntryInThePeerListIsRejected(String text) {
         assertThrows(IllegalArgumentException.class, () -> ConfigText.peer(text));
     }
 

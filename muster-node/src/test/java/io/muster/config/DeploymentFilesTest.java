@@ -86,7 +86,7 @@ class DeploymentFilesTest {
     @Test
     @Tag("deep")
     @Tag("external")
-    void promtoolAcceptsTheRulesAndTheQueries(@TempDir Path temp) throws Exception {
+    void promtoolAcceptsTheAlertRulesAndTheDashboardQueries(@TempDir Path temp) throws Exception {
         Optional<Path> promtool = Stream.of(
                         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, "promtool"))

@@ -63,7 +63,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void presetsSupplyValuesAndExplicitKeysWin() {
+    void aPresetSuppliesDefaultsThatExplicitSettingsOverride() {
         MusterConfig testing = read("muster.preset", "testing").orThrow();
         assertNull(testing.storage().dataDirectory());
         assertEquals("127.0.0.1", testing.node().host());
@@ -240,7 +240,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void allProblemsAreReportedAtOnce() {
+    void allConfigurationErrorsAreReportedTogether() {
         MusterConfig.Reading reading = read(
                 "muster.peers", "n1=h1:9993,n1=h2:70000,n3=h1:9993",
                 "muster.node.id", "",
@@ -355,7 +355,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void anEvenNumberOfVotersAndALongHeartbeatIntervalOnlyWarn() {
+    void anEvenNumberOfVotersAndALongHeartbeatIntervalCauseWarningsButNoErrors() {
         MusterConfig.Reading reading = read(
                 "muster.peers", "n1=h1:9993,n2=h2:9993", "muster.node.id", "n1", "muster.heartbeat-interval", "2s");
         assertNotNull(reading.orThrow());

@@ -70,7 +70,7 @@ class TypedKeysTest {
     }
 
     @Test
-    void keysOfAnAbsentModuleAreAcceptedButTheirMisspellingsAreNot() {
+    void configKeysOfAModuleThatIsNotInstalledAreAcceptedUnlessMisspelled() {
         MusterConfig.Reading reading =
                 read("muster.shards", "4", "muster.queue.mail.rate", "5/s", "muster.temporal.tls", "true");
         assertEquals(List.of(), reading.errors());
@@ -79,14 +79,14 @@ class TypedKeysTest {
     }
 
     @Test
-    void durationOutOfRangeNamesTheMaximumOfItsKey() {
+    void theErrorForATooLongDurationStatesTheAllowedRange() {
         assertEquals(
                 "'2h' is out of range: use 0ms to 1h",
                 read("muster.members.probe-interval", "2h").errors().getFirst().text());
     }
 
     @Test
-    void keysOfAnAbsentModuleKeepTheirDefaults() {
+    void configKeysOfAModuleThatIsNotInstalledStillReturnTheirDefaults() {
         MusterConfig config = read().orThrow();
         assertEquals(Optional.of(12L), config.number(ConfigKeys.named("muster.shards")));
         assertEquals(Optional.of(32L << 20), config.number(ConfigKeys.named("muster.shard.max-bytes")));

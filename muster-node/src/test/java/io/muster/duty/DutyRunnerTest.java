@@ -80,7 +80,7 @@ class DutyRunnerTest {
 
     /** Waiting for a lock inside the iteration would consume the wake-up. */
     @Test
-    void aRunnerStoppedDuringAnIterationDoesNotSleep() {
+    void aRunnerStoppedDuringAnIterationExitsWithoutWaitingForMoreWork() {
         duty.mailbox.offer(new Task(runner::stop));
         runner.start();
         assertTrue(runner.join(LONG));
@@ -88,7 +88,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void anErrorStopsTheRunnerAndIsReported() throws Exception {
+    void anErrorThrownByATaskStopsTheRunnerAndReachesTheFailureCallback() throws Exception {
         runner.start();
         Error error = new StackOverflowError("planted");
         duty.mailbox.offer(new Task(() -> {
@@ -100,7 +100,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void reportsHowLongAnIterationHasMadeNoProgress() throws Exception {
+    void theRunnerReportsHowLongItsCurrentIterationHasBeenStuck() throws Exception {
         runner.start();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch leave = new CountDownLatch(1);

@@ -24,7 +24,7 @@ class MailboxTest {
     private final WakeSignal signal = new WakeSignal();
 
     @Test
-    void drainsInTheOrderOfOffers() {
+    void itemsAreDrainedInTheOrderInWhichTheyWereOffered() {
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 10, signal);
         for (int i = 0; i < 5; i++) {
             assertTrue(mailbox.offer(new Message(0, i)));
@@ -81,7 +81,7 @@ class MailboxTest {
     }
 
     @Test
-    void anItemMayBeOfferedAgainWhileItIsDrained() {
+    void theConsumerCanPutAnItemBackIntoTheMailboxDuringADrain() {
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 4, signal);
         mailbox.offer(new Message(0, 0));
         mailbox.offer(new Message(0, 1));
@@ -106,7 +106,7 @@ class MailboxTest {
     }
 
     @Test
-    void manySendersLoseNothingAndKeepTheirOwnOrder() throws InterruptedException {
+    void allMessagesOfConcurrentSendersArriveInTheOrderInWhichEachSentThem() throws InterruptedException {
         int senders = 4;
         int each = 20_000;
         Mailbox<Message> mailbox = new Mailbox<>(Message.class, 64, signal);

@@ -174,7 +174,7 @@ final class BackupTest {
     }
 
     @Test
-    void aFollowersBackupUnderLoadRestoresToAFreshClusterOfThree() {
+    void aBackupTakenOnAFollowerUnderLoadCanBeRestoredToANewThreeNodeCluster() {
         IntStream.rangeClosed(1, 3).forEach(number -> start(member("old", number)));
         MusterNode first = nodes.getFirst();
         first.awaitLeader(TIMEOUT);
@@ -246,7 +246,7 @@ final class BackupTest {
     }
 
     @Test
-    void restoreWarnsOfUnknownGroupsAndStartsGroupsMissingFromTheBackup() {
+    void restoreWarnsOfUndeclaredGroupsAndCreatesDeclaredGroupsThatTheBackupLacks() {
         MusterNode source = start(alone("source").group("former", new Bank()));
         source.administration().createGroup("tenant", "bank", TIMEOUT);
         transfer(source, "default", 1);
@@ -328,7 +328,7 @@ final class BackupTest {
     }
 
     @Test
-    void nodesWithTheSameBackupWaitForTheOneThatRestoresIt() {
+    void nodesGivenTheSameBackupWaitUntilTheNodeWithTheLowestIdHasRestoredIt() {
         byte[] backup = backupOfOneTransfer();
         IntStream.rangeClosed(1, 3).forEach(number -> restore("new" + number, backup));
         start(member("new", 3));
@@ -339,7 +339,7 @@ final class BackupTest {
     }
 
     @Test
-    void anEmptyNodeWaitsForAPeerThatHoldsABackup() {
+    void aNodeWithoutDataDoesNotFormAClusterWhileAPeerHasABackupToRestore() {
         restore("new2", backupOfOneTransfer());
         start(member("new", 2));
         awaitReason(start(member("new", 3)), "[n2] to restore");
@@ -348,7 +348,7 @@ final class BackupTest {
     }
 
     @Test
-    void aNodeWithAnotherBackupThanTheRestoredOneDoesNotStart() {
+    void aNodeRefusesToStartIfItsBackupDiffersFromTheOneThatItsPeerRestored() {
         restore("new1", backupOfOneTransfer());
         restore("new2", backupOfOneTransfer());
         start(member("new", 1));
@@ -356,7 +356,7 @@ final class BackupTest {
     }
 
     @Test
-    void peersConfiguredByAddressOnlyFormOneClusterFromTheSameBackup() {
+    void nodesRestoredFromOneBackupFormOneClusterEvenIfThePeerListHasNoNodeIds() {
         byte[] backup = backupOfOneTransfer();
         String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
         for (int number = 3; number > 0; number--) {
@@ -367,7 +367,7 @@ final class BackupTest {
     }
 
     @Test
-    void aBackupRestoredOnOneNodeReachesPeersThatAreConfiguredByAddressOnly() {
+    void aRestoredBackupIsReplicatedEvenIfThePeerListHasNoNodeIds() {
         restore("new2", backupOfOneTransfer());
         String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
         start(member("new", 2).peers(peers)).awaitLeader(TIMEOUT);
@@ -376,7 +376,7 @@ final class BackupTest {
     }
 
     @Test
-    void discoveredNodesRestoreTheConfiguredBackup() throws IOException {
+    void nodesThatFindEachOtherThroughDiscoveryRestoreTheConfiguredBackup() throws IOException {
         Path backup = Files.write(directory.resolve("backup"), backupOfOneTransfer());
         Path addresses =
                 Files.write(directory.resolve("peers"), List.of(ports.address(0), ports.address(1), ports.address(2)));
@@ -423,7 +423,7 @@ final class BackupTest {
     }
 
     @Test
-    void nodesConfiguredToJoinWaitForTheRestoredNode() {
+    void emptyNodesConfiguredToJoinFormAClusterWithANodeRestoredFromABackup() {
         restore("new1", backupOfOneTransfer());
         for (int number = 3; number > 0; number--) {
             start(member("new", number).property("muster.bootstrap.join", "true"));

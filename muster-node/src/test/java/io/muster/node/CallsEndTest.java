@@ -84,7 +84,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aStopEndsCallsThatWaitForAQuorum() {
+    void stoppingANodeFailsTheCallsThatAreWaitingForAQuorum() {
         Cluster.Member leader = loneLeader();
         List<CompletableFuture<?>> calls = pending(leader, 20);
         cluster.stop(cluster.indexOf(leader));
@@ -101,7 +101,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void applierFailureFailsAllLaterCalls() {
+    void aFatalStateMachineErrorFailsAllLaterWrites() {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
         node.write("before");
@@ -114,7 +114,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void aStopEndsCallsWhoseCommandIsBeingApplied() {
+    void stoppingANodeFailsPendingCallsEvenWhileTheStateMachineIsBlocked() {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
         CompletableFuture<CommandResult> stuck = submit(node, "block");
@@ -148,7 +148,7 @@ class CallsEndTest extends WithCluster {
 
     /** Guards against: a lost reply blocks all later writes of that node. */
     @Test
-    void sessionOpeningIsRetriedAfterALostReply() {
+    void theRequestToOpenADeduplicationSessionIsRetriedIfItsReplyIsLost() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -159,7 +159,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void sessionOpeningIsRetriedAfterALostRequest() {
+    void aLostRequestToOpenADeduplicationSessionIsRetried() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);

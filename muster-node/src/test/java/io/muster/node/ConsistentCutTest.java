@@ -14,7 +14,7 @@ class ConsistentCutTest {
             .iterator();
 
     @Test
-    void commitIndexesAreChosenWhenTwoConsecutiveReadsAgree() {
+    void commitIndexesCountAsStableWhenTwoConsecutiveReadsReturnTheSameValues() {
         assertEquals(List.of(5L, 8L), ConsistentCut.stableIndexes(rounds::next, () -> false));
     }
 

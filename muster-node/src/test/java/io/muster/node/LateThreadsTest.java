@@ -97,7 +97,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void threadThatOutlastsShutdownUnlocksTheDirectoryWhenItEnds() {
+    void theDataDirectoryStaysLockedAfterShutdownUntilABlockedStateMachineThreadEnds() {
         cluster = Cluster.of(directory, 1).with("muster.shutdown.timeout", "1s");
         CompletableFuture<Boolean> free = soon();
         RunningNode node = start(new NodeEnvironment() {
@@ -116,7 +116,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void metadataWriteDelayedUntilAfterANodeRestartLeavesTheFileUnchanged() {
+    void aDelayedWriteFromAClosedNodeDoesNotChangeTheMetadataFile() {
         cluster = Cluster.of(directory, 2).with("muster.shutdown.timeout", "2s");
         CompletableFuture<Runnable> page = soon();
         RunningNode node = start(new NodeEnvironment() {
@@ -183,7 +183,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void discardingTheSessionTokenOfADeletedGroupKeepsANewTokenStoredConcurrently() {
+    void aNewSessionTokenStoredWhileADeletedGroupsTokenIsBeingDiscardedIsNotLost() {
         RunningNode node = startWithKinds(NodeEnvironment.REAL);
         ClientSession session = ClientSession.begin();
         write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));
@@ -195,7 +195,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void discardingAForgedSessionTokenKeepsAValidTokenStoredConcurrently() {
+    void aValidSessionTokenStoredWhileAForgedOneIsBeingDiscardedIsNotLost() {
         Group group = startWithKinds(NodeEnvironment.REAL).group(GROUP);
         ClientSession session = ClientSession.begin();
         write(group.in(session));

@@ -69,7 +69,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void readsAppendNothing() {
+    void readsAppendNoEntriesToTheLog() {
         Cluster.Member node = cluster.start(0);
         node.write("x");
         cluster.converge();
@@ -82,7 +82,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void readinessHasAReasonOnlyWhileTheNodeIsNotReady() {
+    void theStatusGivesANotReadyReasonForAStoppedNodeButNotForAReadyOne() {
         Cluster.Member node = cluster.start(0);
         Await.until("ready", () -> node.status().ready());
         assertNull(node.status().reason());
@@ -93,7 +93,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void theSameCommandIdIsAppliedOnce() {
+    void aWriteRepeatedWithTheSameCommandIdIsAppliedOnlyOnce() {
         Cluster.Member node = cluster.start(0);
         CommandId id = node.node().group(Cluster.GROUP).newCommand();
         WriteOptions options = WriteOptions.of(Cluster.TIMEOUT).withCommandId(id);
@@ -153,7 +153,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void continuationsNeverRunOnAThreadOfTheNode() throws Exception {
+    void callbacksOnWriteFuturesNeverRunOnTheNodesInternalThreads() throws Exception {
         Cluster.Member node = cluster.start(0);
         List<Thread> threads = new CopyOnWriteArrayList<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
@@ -217,7 +217,7 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    void dataDirectoryOfAnotherNodeFailsStartup() {
+    void aNodeRefusesToStartOnAnotherNodesDataDirectory() {
         cluster.start(0);
         cluster.stop(0);
         Cluster other = Cluster.of(directory, 1).with("muster.node.id", "other");

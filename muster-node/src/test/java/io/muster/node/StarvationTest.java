@@ -99,7 +99,7 @@ class StarvationTest {
     }
 
     @Test
-    void aReaderWithoutACarrierThreadBlocksNeitherOtherReadsNorWrites() throws Exception {
+    void aReadOnAStarvedVirtualThreadBlocksNeitherOtherReadsNorWrites() throws Exception {
         group.write(1L, TIMEOUT);
         var held = group.writeAsync(0L, TIMEOUT);
         assertTrue(counter.entered.await(10, SECONDS));

@@ -42,7 +42,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void aWriteThroughAnyNodeIsReadOnAllOthers() {
+    void aWriteSubmittedOnAnyNodeIsVisibleToReadsOnAllNodes() {
         cluster.leader();
         for (int i = 0; i < 3; i++) {
             assertEquals(i + 1, cluster.get(i).write("from n" + (i + 1)));
@@ -121,7 +121,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void lostAnswersLeadToRetriesThatAreNotAppliedAgain() {
+    void aWriteRetriedAfterLostRepliesIsAppliedOnlyOnce() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
         follower.write("first");
@@ -141,7 +141,7 @@ class ThreeNodesTest extends WithCluster {
 
     @Test
     @Tag("deep")
-    void callsFailWithoutAMajorityAndDefiniteFailuresAreNeverApplied() {
+    void writesFailWithoutAMajorityAndThoseReportedAsDefinitelyFailedAreNeverApplied() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
         List<Cluster.Member> others = cluster.others(leader);
@@ -334,7 +334,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    void readsOnFollowersAppendNothing() {
+    void readsOnFollowersAppendNoEntriesToTheLog() {
         cluster.awaitNamed();
         Cluster.Member leader = cluster.leader();
         leader.write("x");

@@ -106,7 +106,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void errorWhileSavingFailsTheSnapshotButNotTheNode() {
+    void anErrorThrownWhileSavingTheStateFailsTheSnapshotButLeavesTheNodeRunning() {
         assertRunning();
         echo.broken = true;
         assertThrows(MusterException.class, () -> node.administration().snapshot("default", TIMEOUT));

@@ -69,7 +69,7 @@ class WriteCostTest extends WithCluster {
     }
 
     @Test
-    void aSingleWriteTakesOneSyncOnEachNodeAndOneExchangeWithEachFollower() {
+    void aWriteCostsAtMostOneFsyncPerNodeAndAboutOneRoundTripPerFollower() {
         int frames = frames();
         syncs.set(0);
         for (int i = 0; i < 50; i++) {

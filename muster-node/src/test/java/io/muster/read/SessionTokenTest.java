@@ -30,7 +30,7 @@ class SessionTokenTest {
 
     /** Later releases must be able to parse this token text. */
     @Test
-    void theTextFormatIsStable() {
+    void aKnownTokenEncodesToAFixedString() {
         SessionToken token = new SessionToken(CLUSTER, "default", 42);
         assertEquals("AQECAwQFBgcI__________4AAAAAAAAAKmRlZmF1bHQ", token.text());
     }
@@ -65,7 +65,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void sessionIndexesNeverDecreaseAndRoundTripThroughText() {
+    void aSessionKeepsTheHighestLogIndexOfEachGroupWhenTokensAreAddedOrMerged() {
         ClientSession session = ClientSession.begin();
         assertEquals("", session.text());
         assertEquals(0, session.index("default"));
@@ -83,7 +83,7 @@ class SessionTokenTest {
     }
 
     @Test
-    void theTextIsBoundedAndKeepsTheGroupsThatWereUsedLast() {
+    void anEncodedSessionKeepsOnlyTheTokensOfTheMostRecentlyUsedGroups() {
         ClientSession session = ClientSession.begin();
         for (int i = 0; i < 1_000; i++) {
             session.saw(new SessionToken(CLUSTER, "g".repeat(59) + i, Long.MAX_VALUE));

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * completes it, or a platform thread if the call is part of Muster's own work.
  */
 public final class CallFuture<T> extends CompletableFuture<T> {
-    /** The decided result or failure of the call, which may not have completed the future yet. */
+    /**
+     * Holds the call's result or exception once it is known. Running this task completes the enclosing future with that
+     * outcome.
+     */
     private final class Settled implements Runnable {
         private final @Nullable T value;
         private final @Nullable Throwable failure;

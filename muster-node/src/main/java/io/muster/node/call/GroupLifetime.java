@@ -26,7 +26,10 @@ public final class GroupLifetime {
         return over;
     }
 
-    /** Returns the failure for a call to the deleted group, or null if the group still exists. */
+    /**
+     * Returns the exception with which to fail a call because its group has been deleted, or null if the group still
+     * exists.
+     */
     public @Nullable GroupException gone(@Nullable CommandId call) {
         return over ? deleted(group, call) : null;
     }

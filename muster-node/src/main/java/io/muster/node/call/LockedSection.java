@@ -27,8 +27,8 @@ public final class LockedSection {
     private LockedSection() {}
 
     /**
-     * Marks this thread as running user code that blocks a group, such as a command or a query. Calls may nest; each
-     * needs one {@link #leave}.
+     * Marks the current thread as running state machine code, such as a command or a query, from which blocking calls
+     * to the node are forbidden. Calls of this method may nest; each needs one {@link #leave}.
      */
     public static LockedSection enter() {
         LockedSection section = CURRENT.get();
@@ -53,16 +53,16 @@ public final class LockedSection {
     }
 
     /**
-     * Returns whether this thread is running user code that blocks a group, that is, between {@link #enter} and {@link
-     * #leave}.
+     * Returns whether the current thread is inside state machine code, such as a command or a query. Such code runs
+     * between {@link #enter} and {@link #leave}, and holds up its Raft group meanwhile.
      */
     public static boolean active() {
         return CURRENT.get() != null;
     }
 
     /**
-     * Throws {@link ReentrantCallException} if this thread is running user code that blocks a group. A blocking call
-     * from such code could deadlock.
+     * Throws {@link ReentrantCallException} if the current thread is inside state machine code, such as a command or a
+     * query. Such code holds its group's lock, so a blocking call from it could deadlock.
      *
      * @param call a description of the call for the error message, such as {@code a write}
      */

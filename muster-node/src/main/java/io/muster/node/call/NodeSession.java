@@ -30,13 +30,15 @@ public final class NodeSession {
      */
     public static final int KEPT = 64;
 
-    /** The state of this session on the replicas. */
+    /**
+     * The life-cycle states of a deduplication session, which must be opened through the log before writes can use it.
+     */
     public enum State {
         /** The session is not registered on the replicas yet. */
         NEW,
-        /** The command that opens the session is in flight. */
+        /** The command that opens this node's deduplication session has been submitted, but has not completed yet. */
         OPENING,
-        /** The command that opens the session is committed. */
+        /** The deduplication session is ready for writes, because the command that opens it has been committed. */
         OPEN,
         /** The session has expired and cannot be reopened. */
         GONE
@@ -58,7 +60,10 @@ public final class NodeSession {
         this.id = id;
     }
 
-    /** Allocates the next sequence number, or returns 0 if {@link #WINDOW} numbers are outstanding. */
+    /**
+     * Allocates the sequence number for this session's next write. Returns 0 if the session is full, because {@link
+     * #WINDOW} numbers have been allocated but not yet acknowledged.
+     */
     long draw() {
         while (true) {
             long number = next.get();
@@ -123,13 +128,17 @@ public final class NodeSession {
         }
     }
 
-    /** Returns the sequence number below which all calls have been answered. */
+    /**
+     * Returns the sequence number below which all writes of this session have been answered. Each command carries this
+     * number, so that the replicas can discard the cached results of those writes.
+     */
     public long ackBelow() {
         return floor.get();
     }
 
     /**
-     * Returns whether a sequence number is allocated and not yet acknowledged, so that replicas still keep its result.
+     * Returns whether this session still tracks the write with the given sequence number. A number is tracked from its
+     * allocation until the session allows the replicas to discard the write's cached result.
      */
     boolean open(long number) {
         return number >= floor.get() && number < next.get();

@@ -27,12 +27,12 @@ public final class NodeSessions {
         return new NodeSession(Math.max(1, random.nextLong() & Long.MAX_VALUE));
     }
 
-    /** Returns the session that new calls use. */
+    /** Returns the deduplication session from which new writes get their command ids. */
     public NodeSession current() {
         return current;
     }
 
-    /** A command id and its session. */
+    /** An allocated command id, together with the deduplication session that issued it. */
     public record Allocation(NodeSession session, CommandId id) {}
 
     /** Allocates a unique command id. */

@@ -36,9 +36,12 @@ public final class ReadCall extends Request {
     }
 
     public final Need need;
-    /** The log index to wait for, if the need is {@link Need#SEEN} or {@link Need#INDEX}. */
+    /**
+     * The log index that this node must have applied before the read may run. Used only by reads of kind {@link
+     * Need#SEEN} or {@link Need#INDEX}.
+     */
     public final long index;
-    /** Completes when the query may run. */
+    /** The future that completes when this node's state is recent enough for the read's query to run. */
     public final CallFuture<Boolean> mayRun;
 
     public final long deadline;

@@ -82,8 +82,8 @@ public final class RefusalMapper {
     }
 
     /**
-     * Copies the exception with which one call was refused, for another call that fails for the same reason. The copy
-     * carries the command id {@code id}.
+     * Returns a copy of the exception {@code refusal} that carries the command id {@code id}. The copy is used to fail
+     * another call for the same reason.
      */
     public static MusterException copyFor(
             MusterException refusal, String how, @Nullable CommandId id, Duration election) {

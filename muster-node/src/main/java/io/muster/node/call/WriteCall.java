@@ -61,7 +61,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long token;
 
-    /** The key of the leader to which the current attempt was forwarded. */
+    /** The numeric identifier of the leader to which the current attempt of this write was forwarded. */
     @ConfinedTo("loop")
     public long peer;
 
@@ -79,20 +79,20 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public boolean underway;
 
-    /** The earliest time of the next attempt. */
+    /** The earliest time at which this write may be retried, in nanoseconds of the monotonic clock. */
     @ConfinedTo("loop")
     public long retryAt;
 
     @ConfinedTo("loop")
     public int refusals;
 
-    /** Why the last attempt was refused. */
+    /** The exception with which an attempt of this write was most recently refused, or null if there is none. */
     @ConfinedTo("loop")
     public @Nullable MusterException refusal;
 
     /**
-     * Creates a write for which capacity has already been reserved in {@code admission}. The limiter is null for the
-     * node's internal writes, which are not limited.
+     * Creates a write. The caller must already have reserved capacity for it in {@code admission}, which limits the
+     * node's pending calls. {@code admission} is null for internal writes, which are not limited.
      */
     public WriteCall(int group, Options options, CallFuture<CommandResult> future, @Nullable CallLimiter admission) {
         super(group);

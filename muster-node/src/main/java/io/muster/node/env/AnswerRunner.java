@@ -35,16 +35,17 @@ public final class AnswerRunner {
     }
 
     /**
-     * Suspends the starting of threads until {@link #endBatch}, so that the futures of many calls can be completed on
-     * one thread. The caller must pass the return value to {@code endBatch}, and must not block in between.
+     * Begins a batch, during which completions of futures are queued without starting a thread, so that one thread can
+     * run many of them. The caller must pass the return value to {@link #endBatch}, and must not block in between.
+     * Returns false if a batch is already open or a thread is already about to process the queue.
      */
     public boolean beginBatch() {
         return spare.compareAndSet(false, true);
     }
 
     /**
-     * Resumes the starting of threads after {@link #beginBatch}, and starts a thread if futures are waiting to be
-     * completed. {@code begun} must be the value that {@code beginBatch} returned.
+     * Ends a batch opened by {@link #beginBatch}, and starts a thread to complete any futures that were queued
+     * meanwhile. {@code begun} must be the value that {@code beginBatch} returned.
      */
     public void endBatch(boolean begun) {
         if (begun) {

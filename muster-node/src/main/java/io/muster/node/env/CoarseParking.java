@@ -35,7 +35,10 @@ final class CoarseParking {
         this.threads = threads;
     }
 
-    /** Parks like {@link LockSupport#parkNanos(Object, long)}, and may return early like it. */
+    /**
+     * Parks the current thread until it is unparked or about {@code nanos} nanoseconds have passed. Like {@link
+     * LockSupport#parkNanos(Object, long)}, this method may return spuriously.
+     */
     void park(Object blocker, long nanos) {
         Thread self = Thread.currentThread();
         int slot = (int) (self.threadId() & (SLOTS - 1));
@@ -58,7 +61,11 @@ final class CoarseParking {
         return nanos > 4 * sweepNanos && Thread.currentThread().isVirtual();
     }
 
-    /** Waits like {@link CompletableFuture#get(long, TimeUnit)}. */
+    /**
+     * Waits up to {@code nanos} nanoseconds for a future and returns its result, like {@link
+     * CompletableFuture#get(long, TimeUnit)}. A long wait on a virtual thread normally avoids the cost of scheduling a
+     * timer.
+     */
     <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
             throws InterruptedException, ExecutionException, TimeoutException {
         // A subclass, such as the future of a call, may have its own way to wait.
@@ -91,7 +98,10 @@ final class CoarseParking {
         } while (sweep() && sweeping.compareAndSet(false, true));
     }
 
-    /** Unparks the threads whose deadline is near, and returns whether any thread was parked. */
+    /**
+     * Unparks the waiting threads whose timeout has expired or is about to. Returns true if it found any waiting
+     * thread, whether or not it unparked that thread.
+     */
     private boolean sweep() {
         long soon = System.nanoTime() + 2 * sweepNanos;
         boolean any = false;

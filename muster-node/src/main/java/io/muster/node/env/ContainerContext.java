@@ -62,8 +62,9 @@ public final class ContainerContext {
     }
 
     /**
-     * Runs a task exactly once on the calling thread, in the application server's context if the server grants it. Any
-     * exception of the task propagates.
+     * Runs a task exactly once on the calling thread, with the application server's thread context applied. If the
+     * server refuses to apply the context, the task runs without it. Any exception thrown by the task propagates to the
+     * caller.
      */
     public void run(Runnable task) {
         if (contextual == null) {
@@ -80,7 +81,10 @@ public final class ContainerContext {
         attempt.finish();
     }
 
-    /** Wraps a task and captures its failure, to tell it apart from the server's failure to apply the context. */
+    /**
+     * Wraps a task and records whether it started and what it threw. This distinguishes a failure of the task from a
+     * failure of the application server to set up the thread context.
+     */
     private static final class Attempt implements Runnable {
         private final Runnable task;
         private boolean begun;

@@ -9,6 +9,6 @@ public enum LogSpace {
      * only to store votes, terms and membership changes.
      */
     LOW,
-    /** The log accepts no writes until another segment can be allocated. */
+    /** The log is out of disk space. It accepts no writes until another segment file can be allocated. */
     NONE
 }

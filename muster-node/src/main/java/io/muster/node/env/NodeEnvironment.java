@@ -123,7 +123,7 @@ public interface NodeEnvironment {
         }
     }
 
-    /** Runs a task that completes a caller's future on another thread. Such tasks may share a thread. */
+    /** Hands the completion of a caller's future to another thread. Several such tasks may run on the same thread. */
     default void answer(Runnable task) {
         run(AnswerRunner.THREAD, task);
     }
@@ -141,7 +141,10 @@ public interface NodeEnvironment {
      */
     default void rethrowIfFatal(Throwable failure) {}
 
-    /** Starts a thread for {@link io.muster.Host#start}; what the task throws goes to {@code onFailure}. */
+    /**
+     * Starts a task on a new thread and returns that thread. An uncaught exception is passed to {@code onFailure}. This
+     * implements {@link io.muster.Host#start}.
+     */
     default Thread start(String name, Runnable task, Consumer<Throwable> onFailure) {
         return TaskThreads.builder()
                 .name(name)
@@ -182,7 +185,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Waits on a caller's thread like {@link Condition#awaitNanos}. The thread must hold the condition's lock.
+     * Blocks the current thread until the condition is signalled or the timeout expires, like {@link
+     * Condition#awaitNanos}. The thread must hold {@code lock}, to which the condition belongs.
      *
      * @throws InterruptedException if the thread is interrupted
      */
@@ -196,7 +200,10 @@ public interface NodeEnvironment {
         return configured;
     }
 
-    /** Returns the observer of the replicas' steps, or null if there is none. */
+    /**
+     * Returns the observer that a simulation uses to check invariants each time a Raft replica has processed an input,
+     * or null if there is none.
+     */
     default @Nullable StepObserver observer() {
         return null;
     }

@@ -75,7 +75,10 @@ public final class NodeHealth {
         return joined(joined(joined(damage, warning), lowDisk), security.get());
     }
 
-    /** Sets the source of warnings about the security of connections. */
+    /**
+     * Sets the supplier of the connection security warning that is included in the node's status. The supplier returns
+     * null if there is nothing to warn about.
+     */
     public void security(Supplier<@Nullable String> source) {
         security = source;
     }

@@ -61,12 +61,15 @@ public final class NoticeHub {
         this.environment = environment;
     }
 
-    /** Returns the environment of the group's node. */
+    /** Returns the environment that supplies this node's threads and clocks. */
     public NodeEnvironment environment() {
         return environment;
     }
 
-    /** Adds a subscriber, which runs with the caller's context class loader. */
+    /**
+     * Subscribes to the notifications that the group's state machine publishes, and returns a handle that unsubscribes.
+     * The subscriber runs with the context class loader of the thread that calls this method.
+     */
     public AutoCloseable subscribe(Subscriber subscriber) {
         Subscription added = new Subscription(Objects.requireNonNull(subscriber, "subscriber"));
         lock.lock();

@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * is at its thread limit. Thread-safe.
  */
 public final class ShortTasks {
-    /** The instance that all nodes share, because the thread limit applies to the process. */
+    /**
+     * The task runner that all nodes in this JVM share. It is shared because the operating system limits the threads of
+     * the whole process.
+     */
     public static final ShortTasks PROCESS =
             new ShortTasks(TaskThreads.builder().factory());
 

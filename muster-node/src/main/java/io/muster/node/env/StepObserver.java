@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Observes each step of a node's replicas, for invariant checks in a simulation. Called by the event loop. */
 public interface StepObserver {
-    /** Called when a replica has been created from storage, before its first step. */
+    /** Called when a Raft replica has been created from its stored state, before it processes its first input. */
     void created(ReplicaConfig config, Status status);
 
     /** Called before a group's Raft replica processes an input. */

@@ -19,7 +19,7 @@ public enum SystemThreads {
     FILES("muster-files", 8),
     /** The pool for tasks of the built-in services, which may block. */
     TASKS("muster-task", 32),
-    /** The pool for the steps of periodic tasks, which may block. */
+    /** The thread pool that executes each run of a periodic task. These tasks may block. */
     STEPS("muster-step", 64);
 
     /**

@@ -98,7 +98,10 @@ public final class TickClock {
         return (int) (spreadNanos(groups) / tickNanos);
     }
 
-    /** Returns {@link #spreadTicks} in nanoseconds. */
+    /**
+     * Returns the period, in nanoseconds, over which a node staggers the elections of the given number of Raft groups.
+     * The period is 0 if the groups are few enough to hold their elections all at once.
+     */
     public static long spreadNanos(int groups) {
         return Math.max(0, groups - ELECTIONS_AT_ONCE) * ELECTION_NANOS;
     }

@@ -44,7 +44,7 @@ class CallFutureRaceTest {
     }
 
     @Test
-    void allThreadsSeeTheSameOfTwoRacingOutcomes() {
+    void whenTwoThreadsRaceToSetTheResultAllReadersSeeTheWinnersValue() {
         Race.over(Scene::new)
                 .with(scene -> scene.first = scene.future.settle(1))
                 .with(scene -> scene.second = scene.future.settle(2))

@@ -36,7 +36,7 @@ class CallFutureTest {
     }
 
     @Test
-    void failureIsTheCauseOfTheThrownException() {
+    void getAndJoinThrowAnExceptionWhoseCauseIsTheFailureOfTheCall() {
         IllegalStateException failure = new IllegalStateException("planted");
         future.settleFailure(failure);
         assertSame(failure, assertThrows(ExecutionException.class, future::get).getCause());
@@ -45,7 +45,7 @@ class CallFutureTest {
     }
 
     @Test
-    void manyWaitersOfAllKindsGetTheOutcome() throws Exception {
+    void allThreadsBlockedInGetOrJoinReceiveTheResult() throws Exception {
         List<CompletableFuture<String>> got = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             int kind = i % 3;
@@ -71,7 +71,7 @@ class CallFutureTest {
     }
 
     @Test
-    void abandonedWaitsDoNotPreventOtherWaitersFromCompleting() throws Exception {
+    void theFutureStillCompletesAfterEarlierWaitsTimedOutOrWereInterrupted() throws Exception {
         assertThrows(TimeoutException.class, () -> future.get(1, TimeUnit.MILLISECONDS));
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, future::get);

@@ -49,7 +49,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void exceedingTheCallOrByteLimitIsADefiniteFailureThatNamesTheLimit() {
+    void aCallOverTheCountOrByteLimitIsRejectedWithAnErrorThatNamesTheLimit() {
         CallLimiter limiter = limiter(2, 100);
         assertNull(limiter.enter(60, ID));
         OverloadedException bytes = assertInstanceOf(OverloadedException.class, limiter.enter(41, ID));
@@ -125,7 +125,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void callLimitAlsoBoundsTheWaitingCallers() {
+    void aCallIsRejectedIfTooManyCallersAlreadyWaitForCapacity() {
         CallLimiter limiter = limiter(2, 1000);
         assertNull(limiter.enter(1, ID));
         assertNull(limiter.enter(1, ID));
@@ -140,7 +140,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void shutdownFailsAllWaitingCallersWithItsReason() {
+    void shutdownFailsWaitingAndNewCallsWithTheSuppliedException() {
         CallLimiter limiter = limiter(1, 100);
         assertNull(limiter.enter(10, ID));
         CompletableFuture<Optional<MusterException>> waiter = waiter(limiter, 10);

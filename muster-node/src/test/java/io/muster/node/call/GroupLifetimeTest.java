@@ -33,7 +33,7 @@ class GroupLifetimeTest {
 
     /** The call may be in a log, so a definite failure would be wrong. */
     @Test
-    void deletionDoesNotFailACallThatTheEventLoopAlreadyProcesses() {
+    void deletingAGroupDoesNotImmediatelyFailACallThatHasReachedTheEventLoop() {
         WriteCall call = call();
         call.order = 1;
         lifetime.end();

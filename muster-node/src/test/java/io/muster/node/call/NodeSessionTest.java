@@ -35,7 +35,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void duplicateAnswerDoesNotAcknowledgeAnotherSequenceNumber() {
+    void completingAnOldSequenceNumberTwiceDoesNotAcknowledgeANewerOne() {
         for (int i = 1; i <= NodeSession.WINDOW; i++) {
             assertEquals(i, session.draw());
             session.resolve(i);
@@ -84,7 +84,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void commandIdCanBeClaimedOnlyIfNoCallHasUsedIt() {
+    void aCommandIdCanBeMarkedAsUsedOnlyIfNoEarlierCallHasUsedIt() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSessions.Allocation drawn = sessions.allocateAndClaim();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");
@@ -105,7 +105,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void lateAnswerDoesNotAffectANewerSequenceNumberInTheSameRingSlot() {
+    void completingAnOldSequenceNumberAgainDoesNotMakeANewerOneReusable() {
         for (int i = 1; i <= NodeSession.WINDOW; i++) {
             session.draw();
             session.resolve(i);

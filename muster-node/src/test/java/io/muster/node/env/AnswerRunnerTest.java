@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AnswerRunnerTest {
     @Test
-    void callbacksOfOneBatchShareAThreadWithoutInheritingInterrupts() {
+    void callbacksThatShareAThreadDoNotSeeEachOthersInterrupts() {
         Queue<Runnable> started = new ArrayDeque<>();
         AnswerRunner runner = new AnswerRunner(started::add);
         List<Boolean> interrupted = new ArrayList<>();

@@ -25,7 +25,7 @@ class CoarseParkingTest {
             new CoarseParking(2_000_000, task -> sweepers.add(Thread.startVirtualThread(task)));
 
     @Test
-    void timedParkExpiresAndTheTimeoutThreadThenExits() throws InterruptedException {
+    void theThreadThatEnforcesParkTimeoutsExitsAfterTheLastTimedParkExpires() throws InterruptedException {
         for (int i = 1; i <= 2; i++) {
             assertTrue(Thread.startVirtualThread(() -> parking.park(this, 30_000_000))
                     .join(PATIENCE));

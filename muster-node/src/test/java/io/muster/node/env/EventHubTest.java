@@ -26,7 +26,7 @@ class EventHubTest {
     }
 
     @Test
-    void firstListenerReceivesEarlierEvents() {
+    void theFirstListenerReceivesEventsPublishedBeforeItWasRegistered() {
         publish(1, 3);
         hub.listen(event -> heard.add(event.term()));
         publish(4, 5);
@@ -72,7 +72,7 @@ class EventHubTest {
     }
 
     @Test
-    void concurrentPublishersLoseNoEventsAndKeepTheirOrder() throws InterruptedException {
+    void allEventsOfConcurrentPublishersArriveInTheOrderInWhichEachPublishedThem() throws InterruptedException {
         hub.listen(event -> heard.add(event.term()));
         List<Thread> publishers = new ArrayList<>();
         for (int p = 0; p < 4; p++) {

@@ -28,7 +28,7 @@ final class NodeHealthTest {
     }
 
     @Test
-    void aMissingFileIsReportedAsALossOfStorageWithItsRemedy() {
+    void aMissingFileIsReportedAsAStorageFailureWithAdviceForTheOperator() {
         NodeHealth health = new NodeHealth();
         health.fail(NodeHealth.Part.LOG, new UncheckedIOException("snap/1.snap", new NoSuchFileException("1.tmp")));
         String reason = health.failure();

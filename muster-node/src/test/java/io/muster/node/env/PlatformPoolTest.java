@@ -23,7 +23,7 @@ class PlatformPoolTest {
     }
 
     @Test
-    void blockedTasksGetThreadsUpToTheBoundAndIdleThreadsEnd() {
+    void thePoolGrowsToItsThreadLimitWhileTasksBlockAndShrinksWhenIdle() {
         PlatformPool pool = pool(3, 1_000_000);
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         AtomicInteger begun = new AtomicInteger();
@@ -41,7 +41,7 @@ class PlatformPoolTest {
     }
 
     @Test
-    void noTaskIsLostWhileThreadsComeAndGo() throws InterruptedException {
+    void everyTaskRunsEvenWhilePoolThreadsAreStartingAndExiting() throws InterruptedException {
         PlatformPool pool = pool(2, 20_000);
         for (int round = 0; round < 500; round++) {
             CountDownLatch done = new CountDownLatch(2);
