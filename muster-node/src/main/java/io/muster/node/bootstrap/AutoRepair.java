@@ -99,8 +99,8 @@ public final class AutoRepair implements StartupPhase {
     }
 
     /**
-     * Probes all known peer addresses again. Earlier answers are discarded, because their senders may have failed
-     * since.
+     * Asks all known peers again whether they are running as voters, to learn whether a majority is available without
+     * this node. Earlier answers are discarded, because their senders may have failed since.
      */
     private void ask() {
         Set<PeerAddress> all = new LinkedHashSet<>(configured);

@@ -66,7 +66,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         return bootstraps;
     }
 
-    /** Tells peers that this node holds a backup. */
+    /** Makes this node's later handshakes announce that it holds a backup from which the cluster can be restored. */
     void offer(RestoreOffer offer) {
         labels = offer.labels();
     }

@@ -75,9 +75,9 @@ public final class ClusterFormation implements StartupPhase {
     /**
      * What a peer reported when this node last asked for its node id.
      *
-     * @param bootstraps whether it may be an initial voter
+     * @param bootstraps whether the peer may become one of the new cluster's initial voters
      * @param counts the number of initial voters that the peer knows, or 0 if it did not report one
-     * @param restores whether it holds a backup to restore
+     * @param restores whether the peer holds a backup from which to restore the cluster
      */
     private record Answer(String id, boolean bootstraps, int counts, boolean restores, long at) {}
 

@@ -58,7 +58,8 @@ public final class PeerSurvey implements Transport.Receiver {
     }
 
     /**
-     * Polls the transport and returns whether its probe connection has closed, either after the answer or by a failure.
+     * Polls the transport, and returns whether the connection that asks a peer for its cluster has closed. The
+     * connection closes when the peer has answered or the attempt has failed.
      */
     private boolean hasEnded(Transport transport) {
         transport.poll(POLL_NANOS, this);

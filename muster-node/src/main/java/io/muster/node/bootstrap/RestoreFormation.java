@@ -40,7 +40,8 @@ public final class RestoreFormation implements StartupPhase {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     /**
-     * How long a node waits for other nodes with a backup to appear before it restores, if peer ids are not configured.
+     * How long this node waits before it restores its backup, in case another node with a backup appears. Only one of
+     * them may restore. The wait is skipped if the settings list every peer by node id.
      */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 

@@ -40,8 +40,8 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Returns the ids of the clusters whose nodes this node must reject in a handshake. The result always contains
-     * {@code others}.
+     * Returns the ids of the obsolete clusters whose nodes this node must reject in a handshake. The result contains
+     * {@code others}, the ids already known to be obsolete.
      *
      * <p>If this node's cluster, {@code own}, was restored from a backup, the result also contains the id that the
      * configured peers would get by bootstrapping an empty cluster.

@@ -15,6 +15,6 @@ public sealed interface StartupPhase extends Transport.Receiver permits ClusterF
      */
     Optional<NodeStorage.Origin> poll(long now);
 
-    /** Describes what the node is waiting for. */
+    /** Returns a message for the operator that says what the node is waiting for before its startup can continue. */
     String waitReason();
 }

@@ -138,7 +138,10 @@ public final class GroupHandle implements Group {
         return await(write(command, options, Entry.FOREIGN_WAITING), options.timeout());
     }
 
-    /** How a command is submitted: whether its bytes need validation, and whether the caller may wait for capacity. */
+    /**
+     * The ways to submit a command. They differ in whether the command's encoding is validated first, and in whether
+     * the caller may block while too many calls are pending.
+     */
     private enum Entry {
         FOREIGN(true, false),
         FOREIGN_WAITING(true, true),
@@ -218,7 +221,10 @@ public final class GroupHandle implements Group {
         return new Name(current, given, current.claim(given.sequence()));
     }
 
-    /** Validates the size and the encoding of a command. Returns the refusal, or null if it is valid. */
+    /**
+     * Validates the size and the encoding of a command. Returns the exception with which to reject the command, or null
+     * if the command is valid.
+     */
     private @Nullable MusterException fault(byte[] command, CommandId callId, Entry entry) {
         if (command.length > config.limits().commandSize()) {
             return RefusalMapper.tooLarge(command.length, config.limits().commandSize(), callId);
@@ -368,8 +374,9 @@ public final class GroupHandle implements Group {
     }
 
     /**
-     * Validates the commands of a bulk write and copies them into one payload. Nothing is submitted, and no refusal is
-     * reported, until the returned supplier is called.
+     * Prepares a write of several commands as one log entry: validates the commands and copies them into one payload.
+     * The returned supplier submits the write, or fails it if validation failed. Neither happens until the supplier is
+     * called.
      */
     private Supplier<Submitted> bulk(List<byte[]> commands, WriteOptions options, Entry entry) {
         if (commands.isEmpty()) {

@@ -60,9 +60,9 @@ public final class GroupReads {
     private final AtomicLong confirmationRenewed = new AtomicLong(Long.MIN_VALUE);
 
     /**
-     * Creates the read path of a group.
+     * Creates the object that runs one group's read queries at the consistency level that each caller requests.
      *
-     * @param refusal supplies the reason why the state cannot be read, or null if it can
+     * @param refusal supplies the exception with which a read must fail now, or null if the state machine can be read
      */
     public GroupReads(
             GroupContext groupContext,
@@ -220,7 +220,11 @@ public final class GroupReads {
             return true;
         }
 
-        /** Counts a failed read and returns the exception for its caller. */
+        /**
+         * Counts a failed read in the metrics, and returns the exception to give to the reader. For a session read or a
+         * bounded-staleness read, a timeout or a missing quorum becomes a {@code StaleReadException}. Any other failure
+         * is returned unchanged.
+         */
         MusterException toCallerFailure(MusterException failure) {
             metrics.readFailed();
             boolean late = failure instanceof ReadTimeoutException || failure instanceof NoQuorumException;
@@ -276,7 +280,10 @@ public final class GroupReads {
         }
     }
 
-    /** Waits until this node has applied everything that is committed now. Also works on a witness. */
+    /**
+     * Blocks until this node has applied every entry that was committed before this call. Unlike a read, this also
+     * works on a witness, a member that keeps no application state.
+     */
     void catchUp(Duration timeout) {
         LockedSection.forbid("an administration call");
         long deadline = environment.nanoTime() + timeout.toNanos();
@@ -298,7 +305,11 @@ public final class GroupReads {
         }
     }
 
-    /** Submits a read to the event loop. The caller must call {@link CallLimiter#leave} when the future is settled. */
+    /**
+     * Asks the event loop for permission to run a read, and returns {@code mayRun}, which completes when the local
+     * state is recent enough. The read counts against the limit on concurrent calls, so the caller must call {@link
+     * CallLimiter#leave} once the future has completed or failed.
+     */
     private CallFuture<Boolean> ask(
             ReadCall.Need need, long index, long deadline, CallFuture<Boolean> mayRun, boolean waits) {
         MusterException shut = waits ? admission.enter(0, null, deadline) : admission.enter(0, null);

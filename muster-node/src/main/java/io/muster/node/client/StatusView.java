@@ -123,7 +123,10 @@ public final class StatusView {
                 .toList();
     }
 
-    /** Returns how long the applied index has been behind the leader's commit index. */
+    /**
+     * Returns for how many milliseconds this node's applied index has been behind the leader's commit index, or 0 if it
+     * has caught up.
+     */
     private static long lagMillis(PublishedStatus seen, GroupStateMachine state, long now) {
         boolean caughtUp = state.applied() >= seen.lag().upTo();
         return caughtUp ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;

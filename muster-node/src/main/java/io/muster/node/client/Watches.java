@@ -45,7 +45,10 @@ public final class Watches implements Conditions {
     private volatile GroupView view;
     private volatile @Nullable MusterException closed;
 
-    /** A condition that a caller waits for. */
+    /**
+     * A caller's wait for a condition on the group, such as the election of a leader. It holds the future that
+     * completes when the condition is met.
+     */
     interface Watch<T> {
         CallFuture<T> future();
 

@@ -12,7 +12,7 @@ import java.util.List;
 public interface ComparedState {
     CommandHandler handler();
 
-    /** Returns the members as of the last applied entry. */
+    /** Returns the group's encoded Raft membership as of the last applied entry. */
     Payload members();
 
     /**
@@ -20,7 +20,7 @@ public interface ComparedState {
      */
     long lastIndex();
 
-    /** Writes the state in the format of a snapshot. */
+    /** Serializes the replica's state machine to {@code out}, in the same format as a snapshot. */
     void save(OutputStream out) throws IOException;
 
     /**

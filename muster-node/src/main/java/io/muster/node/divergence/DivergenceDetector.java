@@ -272,7 +272,10 @@ public final class DivergenceDetector {
         }
     }
 
-    /** Returns a majority of the voters that agree with each other and differ from this replica; empty if none does. */
+    /**
+     * Returns the keys of the voters whose hashes match each other but differ from this replica's, provided that they
+     * form a majority of all voters. Otherwise returns an empty list.
+     */
     private List<Long> majority(Checkpoint mine, Map<Long, Checkpoint> differing) {
         VoterSet voters = members().electorate().voters();
         for (Checkpoint candidate : differing.values()) {

@@ -31,7 +31,10 @@ public sealed interface PeerMessage {
      */
     record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
 
-    /** A chunk of the sender's encoded state as of a log index. */
+    /**
+     * A message with one piece of a healthy replica's serialized state, sent to repair a replica that has diverged. The
+     * state is that at log index {@code index} and has {@code total} bytes. This piece starts at {@code offset}.
+     */
     record Chunk(long transfer, long index, int total, int offset, Payload bytes) implements PeerMessage {}
 
     default Payload encode() {
@@ -72,7 +75,10 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Returns the message, or null if the bytes are malformed or of a kind that this release does not know. */
+    /**
+     * Decodes a message that a peer has sent to compare or repair the replicas' states. Returns null if the bytes are
+     * malformed or hold a kind of message that this Muster version does not know.
+     */
     static @Nullable PeerMessage decode(Payload payload) {
         try {
             Unpacker in = new Unpacker(payload.toArray());

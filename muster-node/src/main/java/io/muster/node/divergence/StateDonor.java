@@ -73,7 +73,10 @@ final class StateDonor {
         }
     }
 
-    /** A buffer that throws before the copy of a large state can exhaust the heap. */
+    /**
+     * An in-memory stream for the serialized state that is sent to a diverged replica. A write beyond the transfer size
+     * limit throws {@code IllegalStateException}, so that a large state cannot exhaust the heap.
+     */
     private static final class BoundedBuffer extends ByteArrayOutputStream {
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) {

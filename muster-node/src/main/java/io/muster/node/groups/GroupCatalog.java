@@ -34,19 +34,19 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     public sealed interface Order {}
 
     /**
-     * Creates a group.
+     * A replicated command that creates a Raft group at run time.
      *
-     * @param max the maximum number of groups
+     * @param max the limit on the number of created groups; the command is refused if the limit is reached
      * @param ended the deletion counter, {@link GroupCatalog#ended()}, as the sender saw it. The command is refused if
      *     the counter has changed, so a delayed command cannot recreate a deleted group
-     * @param data the ids of the members' data directories by node key, as other groups have recorded them. They fill
-     *     in the ids that the catalog group's configuration lacks. A node compares the id with its own to find out
+     * @param data the id of each member's data directory, by node key. It is used where the catalog's own Raft
+     *     configuration records no id. A node compares the id with that of its current directory to find out
      *     whether it is an initial member of the new group
      */
     public record Create(String name, String kind, int max, long ended, Map<Long, Long> data) implements Order {}
 
     /**
-     * Deletes a group.
+     * A replicated command that deletes a group which was created at run time.
      *
      * @param id the id of the group, or 0 if unknown. The id must match, so a delayed command cannot delete a newer
      *     group of the same name
@@ -137,7 +137,10 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         members = configuration;
     }
 
-    /** Returns all groups by name, including deleted ones that still reserve their name. */
+    /**
+     * Returns the groups created at run time, by name. A deleted group is included until it has shut down, because its
+     * name cannot be reused before then.
+     */
     public SortedMap<String, Listed> groups() {
         return Collections.unmodifiableSortedMap(groups);
     }
@@ -252,8 +255,8 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     /**
-     * Loads the catalog from a snapshot. The map is replaced as a whole, so that concurrent readers never see it partly
-     * loaded.
+     * Replaces the list of groups created at run time with the list in a snapshot. The list is swapped in one step, so
+     * that concurrent readers never see it partly loaded.
      */
     @Override
     public void load(SnapshotIn in) {

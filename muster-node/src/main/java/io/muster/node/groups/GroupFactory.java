@@ -160,8 +160,9 @@ public record GroupFactory(
     }
 
     /**
-     * Returns how many bytes of entries one group may keep in memory: an equal share of a common budget, at most {@code
-     * standard}. Entries that do not fit are read back from disk.
+     * Returns how many bytes of log entries one group may keep in memory. The node's {@code budget} is divided equally
+     * among the groups, raised to a fixed minimum, and capped at the default limit {@code standard}. Entries that do
+     * not fit are read back from disk.
      */
     public static long share(long standard, long budget, int groups) {
         return Math.min(standard, Math.max(SHARE_BYTES_MIN, budget / groups));

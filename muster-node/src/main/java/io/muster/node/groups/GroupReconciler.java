@@ -55,7 +55,10 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class GroupReconciler {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** The maximum number of groups started at once, so that heartbeats are not delayed. */
+    /**
+     * The maximum number of groups that are started in one pass. Groups start on the event loop, so starting too many
+     * at once would delay Raft heartbeats.
+     */
     private static final int BATCH = 64;
 
     /**
@@ -435,8 +438,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Starts membership changes so that each dynamically created group that this node leads has the same members as the
-     * catalog group.
+     * Starts membership changes so that the groups created at run time have the same members as the cluster. Only
+     * groups that this node leads are changed. The cluster's members are taken from the internal group that replicates
+     * the {@code GroupCatalog}.
      *
      * <p>A group misses changes of the cluster's membership while it is being created or has no leader. A group is
      * corrected only if its members also differed at the previous call of this method.

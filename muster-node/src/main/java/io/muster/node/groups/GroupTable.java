@@ -39,7 +39,10 @@ public final class GroupTable {
         this.all = this.staticGroups;
     }
 
-    /** Returns all groups that run here, static groups first. */
+    /**
+     * Returns all Raft groups that run on this node, by name. The groups declared at startup come before those created
+     * at run time.
+     */
     public Map<String, LocalGroup> all() {
         return all;
     }
@@ -77,7 +80,7 @@ public final class GroupTable {
                 .toList();
     }
 
-    /** Returns whether a group is known to be unable to run on this node. */
+    /** Returns whether {@link #absent} has recorded that the group with this name and id cannot run on this node. */
     public boolean lacks(String name, int id) {
         Absence absence = absences.get(name);
         return absence != null && absence.id == id;

@@ -108,9 +108,9 @@ public final class ShardDirectory {
     }
 
     /**
-     * Processes the reports in which other nodes announce the members of the shards that they lead, and periodically
-     * sends this node's own. Also continues to delete the local replicas of shards that have removed this node. Called
-     * on every tick.
+     * Exchanges shard membership with the other nodes: processes the reports received from shard leaders, and
+     * periodically reports on the shards that this node leads. Also continues to delete the local replicas of shards
+     * that have removed this node. Called on every tick.
      */
     public void tick(long now) {
         if (!received.isEmpty()) {

@@ -40,8 +40,9 @@ final class ApplyHandoff {
     }
 
     /**
-     * Wakes the applier thread at the end of an event loop iteration if committed entries are queued. A follower on
-     * which nothing waits for the entries wakes the applier at most once per tick.
+     * Wakes the applier thread at the end of an event loop iteration if committed entries are queued for it. On a
+     * follower, the applier is woken at most once per tick, unless a read or a subscriber is waiting or the backlog is
+     * large.
      *
      * <p>If reads are waiting or the backlog is large, the applier is also told to report its progress immediately.
      */

@@ -9,8 +9,9 @@ import java.util.Deque;
 @ConfinedTo("loop")
 public final class ApplyLag {
     /**
-     * The precision of the measured lag. Two commits are merged into one record if the time between them is at most the
-     * current lag divided by this value. Merging keeps the queue of unapplied commits to a few hundred records.
+     * The precision of the lag measurement, as a divisor of the current lag. To measure the lag, this class queues each
+     * unapplied commit index with the time at which it became known. Items that are at most {@code lag / GRAIN} apart
+     * are merged, which keeps the queue to a few hundred items.
      */
     private static final int GRAIN = 16;
 

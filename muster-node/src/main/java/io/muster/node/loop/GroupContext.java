@@ -34,7 +34,10 @@ public record GroupContext(
         long seed,
         GroupLifetime lifetime,
         int spreadTicks) {
-    /** Creates the check that all members' releases can apply a command. */
+    /**
+     * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
+     * that cannot apply it.
+     */
     CommandCompatibility compatibility(Supplier<Membership> members) {
         return new CommandCompatibility(
                 node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));

@@ -180,7 +180,7 @@ public final class GroupDriver {
         return groupContext.id();
     }
 
-    /** Returns the id of the newest configuration entry. */
+    /** Returns the log index and term of the group's latest membership configuration entry. */
     public EntryId configuration() {
         return replica.configuration();
     }
@@ -202,7 +202,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Passes a snapshot request to the applier, or fails it if this node holds no replica. */
+    /** Asks the applier thread to take a snapshot. The request fails if this node runs no replica of the group. */
     public void capture(Capture capture) {
         if (groupContext.lifetime().over() || !placement.holds()) {
             capture.miss();
@@ -211,7 +211,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Holds back new writes until the given monotonic time. */
+    /** Keeps this node, while it leads, from appending new writes until the monotonic time {@code nanos}. */
     public void pauseWritesUntil(long nanos) {
         begin();
         proposals.pauseUntil(nanos);
@@ -273,12 +273,15 @@ public final class GroupDriver {
         }
     }
 
-    /** Passes a change in a peer's reachability to the replica. */
+    /** Tells the local Raft replica that a peer has become reachable or unreachable, as described by {@code input}. */
     public void onPeerChange(Input input) {
         step(input);
     }
 
-    /** Tells the replica that the event loop was paused since the given tick, so the next messages may be stale. */
+    /**
+     * Tells the Raft replica that the event loop has not run since the timer tick {@code since}. The next messages may
+     * have been buffered during that pause, and so may be out of date.
+     */
     void onPause(long since) {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(groupContext.node().self())) {

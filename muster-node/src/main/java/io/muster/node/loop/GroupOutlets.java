@@ -13,33 +13,36 @@ interface GroupOutlets {
     /** Returns the list in which all groups collect their log writes during the current iteration of the event loop. */
     List<Write> writeBatch();
 
-    /** Returns the mailbox of the log thread. */
+    /** Returns the task queue of the thread that writes the Raft log to disk and reads entries back. */
     Mailbox<LogTask> log();
 
-    /** Returns the mailbox of a group's applier. */
+    /** Returns the task queue of the thread that applies the given group's committed entries. */
     Mailbox<ApplyTask> applier(int group);
 
     /** Returns the task queue of the snapshot thread, which stores, sends and downloads snapshots. */
     Mailbox<SnapshotTask> snapshotWorker();
 
-    /** Returns the mailbox for received snapshot chunks. */
+    /** Returns the queue through which snapshot chunks received from peers are passed to the snapshot thread. */
     Mailbox<SnapshotTask.Arrived> chunks();
 
     /** Sends a Raft message to a peer. */
     void send(Message message);
 
-    /** Halts the node. */
+    /** Halts the whole node, with all its groups, because of the fatal error that {@code reason} describes. */
     void halt(String reason);
 
     /** Returns the monotonic time in nanoseconds at which a tick begins. */
     long timeOf(long tick);
 
-    /** Returns the time of this loop iteration, in nanoseconds. */
+    /** Returns the monotonic time of the event loop's current iteration, in nanoseconds. */
     long now();
 
     /** Returns the event loop's current time in ticks, the unit of the Raft timers. */
     long tick();
 
-    /** Schedules {@link GroupDriver#finish} for the end of this loop iteration. */
+    /**
+     * Marks a group as having work in the current iteration of the event loop. At the end of the iteration, the loop
+     * calls {@link GroupDriver#finish} on each marked group.
+     */
     void busy(GroupDriver group);
 }

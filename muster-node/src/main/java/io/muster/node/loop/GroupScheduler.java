@@ -47,7 +47,7 @@ final class GroupScheduler {
         }
     }
 
-    /** Removes a group. Must not be called during {@link #finish}. */
+    /** Unregisters a Raft group, so that it receives no more timer ticks. Must not be called during {@link #finish}. */
     void remove(GroupDriver group) {
         mergeAdded();
         groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);

@@ -16,7 +16,10 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
     /** The placeholder without a leader or members, used until a shard's leader has sent a report. */
     public static final LeaderReport NONE = new LeaderReport(0, EntryId.ZERO, Membership.NONE, false);
 
-    /** Creates a report from a leader's status. The leader must have committed an entry of its current term. */
+    /**
+     * Creates the message in which a shard's leader tells all nodes who leads the shard and who its members are. {@code
+     * leading} is the leader's Raft status. The leader must have committed an entry of its current term.
+     */
     public static LeaderReport of(Status leading) {
         return new LeaderReport(
                 leading.leader(),

@@ -95,7 +95,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** Halts the node, for example because a replica has found a broken invariant. */
         void halt(String reason);
 
-        /** Returns the exception with which to fail a call that has had no effect, when the event loop shuts down. */
+        /**
+         * Returns the exception for a read or write that was not executed because the event loop is shutting down.
+         * {@code id} identifies the write, and is null for a read.
+         */
         MusterException closing(@Nullable CommandId id);
     }
 
@@ -134,7 +137,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         wakeSignal.wakeBy(transport::wakeup);
     }
 
-    /** Sets the mailboxes of the log, applier and snapshot threads. Must be called before the loop starts. */
+    /**
+     * Sets the queues through which the event loop hands tasks to the log thread, the applier threads and the snapshot
+     * thread. Must be called before the loop starts.
+     */
     public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker worker) {
         snapshotWorker = worker.tasks();
         chunks = worker.chunks();
@@ -147,12 +153,15 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         router = requestRouter;
     }
 
-    /** Adds a group. Must be called before the loop starts or on its thread. */
+    /**
+     * Adds a Raft group to those that this event loop runs. Must be called before the loop starts, or on the loop's
+     * thread.
+     */
     public void add(GroupDriver group) {
         groups.add(group);
     }
 
-    /** Removes a group. Must run on the event loop. */
+    /** Removes a Raft group from those that this event loop runs. Must be called on the loop's thread. */
     public void remove(GroupDriver group) {
         groups.remove(group);
     }

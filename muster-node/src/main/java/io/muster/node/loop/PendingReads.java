@@ -32,7 +32,10 @@ final class PendingReads {
     private static final long RETRY_NANOS_MIN = Duration.ofMillis(50).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** Reads that wait for an index to be applied. {@code asked} is the time of their ReadIndex request, if any. */
+    /**
+     * A batch of reads that may run once this node has applied the log up to {@code index}. {@code asked} is the time
+     * at which their ReadIndex request was sent, or null if they needed no such request.
+     */
     private record Confirmed(long index, @Nullable Long asked, List<ReadCall> calls) {}
 
     private final NodePorts node;
@@ -199,7 +202,10 @@ final class PendingReads {
         return (id & 1) == 0 ? quorum : leader;
     }
 
-    /** Handles the reply to a ReadIndex request. */
+    /**
+     * Handles the reply to the ReadIndex request {@code id}. The reads that waited for it may run once this node has
+     * applied the log up to {@code index}. {@code applied} is the highest index applied so far.
+     */
     void answered(long id, long index, long applied) {
         laneOf(id).answered(id, index, applied);
     }

@@ -145,8 +145,9 @@ public final class ReplicaPlacement {
     }
 
     /**
-     * Records a leader's report and reroutes calls if the leader has changed. Returns false if the report is older than
-     * the last one.
+     * Stores a message in which the shard's leader announces itself and the shard's members. If the leader has changed,
+     * this node's calls are redirected to the new one. Returns false, and ignores the message, if a newer one is
+     * already stored.
      */
     boolean onReport(LeaderReport next, long now) {
         if (!next.commit().atLeastAsUpToDateAs(report.commit())) {

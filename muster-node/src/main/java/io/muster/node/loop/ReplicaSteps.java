@@ -39,7 +39,10 @@ final class ReplicaSteps {
         }
     }
 
-    /** Passes an input and the current tick to the replica. */
+    /**
+     * Advances the Raft replica's clock to {@code tick} and passes it one input, such as a received message or a
+     * proposal.
+     */
     void take(Input input, long tick) {
         if (begun && input instanceof Input.StoodStill) {
             // The pause is reported first. Otherwise a quiescent leader would count the elapsed time as quorum contact.
@@ -51,7 +54,10 @@ final class ReplicaSteps {
         }
     }
 
-    /** Passes a tick to the replica, unless it has already received it. */
+    /**
+     * Advances the Raft replica's clock, which drives its election and heartbeat timers, to {@code tick}. Does nothing
+     * if the clock is already there.
+     */
     void tick(long tick) {
         if (given != tick) {
             given = tick;
@@ -110,7 +116,10 @@ final class ReplicaSteps {
         return given;
     }
 
-    /** Returns the replica's status after its latest step. */
+    /**
+     * Returns the Raft replica's current status, such as its role, term and commit index. The status is cached until
+     * the replica receives its next input.
+     */
     Status status() {
         Status known = status;
         if (known == null) {

@@ -29,7 +29,7 @@ final class StatusPublisher {
         this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1, null);
     }
 
-    /** Returns the latest published status. Thread-safe. */
+    /** Returns the group's Raft status as the event loop last made it visible to other threads. Thread-safe. */
     PublishedStatus published() {
         return published;
     }

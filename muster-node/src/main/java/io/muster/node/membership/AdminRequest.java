@@ -197,7 +197,10 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return Payload.wrap(packer.toByteArray());
     }
 
-    /** Decodes a request, or returns null if this release does not understand it. */
+    /**
+     * Decodes a request for a membership change or leadership transfer. Returns null if the bytes are malformed or hold
+     * a kind of request that this Muster version does not know.
+     */
     static @Nullable AdminRequest decode(byte[] bytes) {
         try {
             Unpacker in = new Unpacker(bytes);

@@ -114,7 +114,10 @@ final class Autopilot {
         return seen.peers().stream().anyMatch(peer -> peer.peer() == key && holdsLog(seen, peer));
     }
 
-    /** Returns whether a peer has the leader's log, except for entries that may be in flight. */
+    /**
+     * Returns whether a peer has nearly caught up with the leader: it has acknowledged some entry, and is fewer than
+     * {@code NEARLY_ENTRIES} entries behind the end of the leader's log.
+     */
     static boolean holdsLog(Status seen, Status.PeerStatus peer) {
         return peer.match() > 0 && peer.match() + NEARLY_ENTRIES > seen.last();
     }
@@ -212,9 +215,8 @@ final class Autopilot {
     }
 
     /**
-     * Returns the given membership changes, plus an update for each other member about which this node knows more than
-     * the configuration records, such as the address. A new member needs these addresses in order to reach the other
-     * members.
+     * Returns {@code changes} plus further changes that fill in the other members' missing details, such as addresses
+     * learned from handshakes. A new member needs these addresses in the configuration in order to reach the others.
      */
     List<Membership.Change> completed(Membership group, List<Membership.Change> changes) {
         List<Membership.Change> all = new ArrayList<>(changes);

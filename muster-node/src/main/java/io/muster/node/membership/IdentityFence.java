@@ -121,9 +121,9 @@ public final class IdentityFence {
     }
 
     /**
-     * Checks whether the group's configuration matches this node's data directory, which is a condition for voting. If
-     * the answer has changed since the last call, returns an input that informs the Raft replica. Otherwise returns
-     * null.
+     * Returns an input that tells the Raft replica that this node has lost or regained the right to vote, or null if
+     * nothing has changed since the last call. The node may vote only while the group's configuration refers to its
+     * current data directory.
      */
     public Input.@Nullable Disowned takeDisowned() {
         boolean now = !knows(self);

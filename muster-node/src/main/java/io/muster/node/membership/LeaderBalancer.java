@@ -32,7 +32,7 @@ public final class LeaderBalancer {
      */
     private static final int TRANSFERS_MAX = 256;
 
-    /** A group whose leader may be moved. */
+    /** A Raft group whose leadership the balancer may transfer to another node. */
     public interface Movable {
         Status status();
 
@@ -58,7 +58,10 @@ public final class LeaderBalancer {
         this.pause = timing.electionTimeout().toNanos();
     }
 
-    /** Returns whether the next {@link #check} is due. It is called on every tick. */
+    /**
+     * Returns whether it is time to call {@link #check}, which balances the groups' leaders across the nodes. A result
+     * of true starts the next waiting period. Called on every tick.
+     */
     public boolean isDue(long now) {
         leaders.removeIf(peer -> !eligible.test(peer));
         drained.removeIf(peer -> !eligible.test(peer));

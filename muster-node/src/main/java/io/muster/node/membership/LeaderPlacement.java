@@ -62,14 +62,20 @@ public final class LeaderPlacement {
         leads = self;
     }
 
-    /** Returns whether the leader of a term got its leadership by a transfer from this node. */
+    /**
+     * Returns whether the leader of {@code term} took over through a leadership transfer that this node started.
+     * Returns true at most once per transfer.
+     */
     public boolean hasTransferred(long term) {
         boolean chosen = transferTerm != 0 && term == transferTerm + 1 && !leads;
         transferTerm = 0;
         return chosen;
     }
 
-    /** Transfers leadership to any suitable voter. Callers repeat this until another node leads. */
+    /**
+     * Starts a leadership transfer to any suitable voter, if this node is the leader and no transfer is in progress. A
+     * failure is ignored, so callers repeat the call until another node leads.
+     */
     public void stepAside(Status seen) {
         if (leads && seen.successor() == 0) {
             transfer(0, refusal -> {});
@@ -107,7 +113,10 @@ public final class LeaderPlacement {
         }
     }
 
-    /** Returns whether a leader must step aside because it is a witness or its disk hangs. Called on every tick. */
+    /**
+     * Returns whether this node should transfer leadership away if it is the leader. It should if its log writes are
+     * stuck, or if it is a witness, which votes but keeps no application state. Called on every tick.
+     */
     boolean isUnfit(Status seen, long now) {
         // After a whole election timeout a leader that cannot write steps down without a successor.
         boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2 + 2 * node.toleranceNanos();

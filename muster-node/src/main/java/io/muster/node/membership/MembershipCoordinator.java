@@ -61,10 +61,10 @@ public final class MembershipCoordinator {
     private final Map<Long, Answer> sent = new HashMap<>();
 
     /**
-     * Creates the coordinator of a group.
+     * Creates the component that routes one group's membership changes and leadership transfers to its leader.
      *
-     * @param replica takes requests, and answers with effects in the same loop iteration
-     * @param batched supplies the bytes of proposals that the replica has not received yet
+     * @param replica passes a request to the local Raft replica, which answers in the same iteration of the event loop
+     * @param batched supplies the size in bytes of the writes that are batched but not yet passed to the replica
      * @param seed determines the first correlation id for requests that are forwarded to the leader. These ids are
      *     negative, so they never collide with the ids of forwarded writes
      */
@@ -88,7 +88,10 @@ public final class MembershipCoordinator {
         });
     }
 
-    /** Keeps {@code muster.leadership.priority} from moving the leader of this group. */
+    /**
+     * Disables, for this group, the automatic transfer of leadership to voters with a higher {@code
+     * muster.leadership.priority}.
+     */
     public void ignorePriority() {
         followsPriority = false;
     }

@@ -72,7 +72,7 @@ public final class AddressBook {
     }
 
     /**
-     * Updates the addresses after a membership change.
+     * Updates the set of peer addresses to connect to, after members have been added to or removed from the cluster.
      *
      * @param grace the time until which removed members stay connected, so that they learn of their removal
      */
@@ -215,7 +215,9 @@ public final class AddressBook {
         renew(served.keySet());
     }
 
-    /** Reconnects to the given peers. */
+    /**
+     * Schedules the connections to the given peers to be closed and opened again, so that new handshakes take place.
+     */
     void renew(Collection<Long> keys) {
         stale.addAll(keys);
         changed = true;

@@ -31,9 +31,10 @@ enum AdmissionDecision {
     OTHER_DIRECTORY;
 
     /**
-     * Decides whether to accept a peer, from its handshake.
+     * Decides whether to accept a connecting peer. The data directory that the peer presents in its handshake is
+     * compared with the one recorded in this node's metadata and Raft logs.
      *
-     * @param durable whether this node stores its data
+     * @param durable true if this node stores its data on disk, false if it runs in memory only
      */
     static AdmissionDecision of(Hello theirs, NodeMetadata own, boolean durable, LoggedMembership logs) {
         HandshakeInfo shown = theirs.info();

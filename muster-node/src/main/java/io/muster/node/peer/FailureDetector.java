@@ -51,7 +51,7 @@ public final class FailureDetector {
     private volatile Map<Long, Contact> peers = Map.of();
 
     /**
-     * Creates a detector that has heard no peer yet.
+     * Creates a failure detector for which no peer is reachable yet.
      *
      * @param silenceMax nanoseconds of silence after which a peer counts as unreachable
      */
@@ -78,7 +78,10 @@ public final class FailureDetector {
         return transport.silenceNanos(peer) < responsiveNanos;
     }
 
-    /** Sets the members to monitor. */
+    /**
+     * Replaces the set of members whose reachability is monitored. A reachable peer that is not in the new set is
+     * reported to {@code listener} as unreachable.
+     */
     @ConfinedTo("loop")
     public void follow(Collection<Long> members, Listener listener) {
         Map<Long, Contact> next = new LinkedHashMap<>();

@@ -83,7 +83,7 @@ public final class JoinRequests {
         }
     }
 
-    /** Returns a copy of the pending requests. */
+    /** Returns a copy of the pending requests of nodes to join the cluster, or to rejoin it after a data loss. */
     public Collection<Claim> all() {
         return claims.isEmpty() ? List.of() : Collections.unmodifiableCollection(List.copyOf(claims.values()));
     }

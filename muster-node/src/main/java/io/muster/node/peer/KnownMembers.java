@@ -61,7 +61,7 @@ public final class KnownMembers {
         return members;
     }
 
-    /** Returns the id of the member with a key, or null if there is no such member. */
+    /** Returns the configured node id of the member with the given numeric key, or null if there is no such member. */
     public @Nullable String nameOf(long key) {
         MemberInfo profile = members.get(key);
         return profile == null ? null : profile.id();

@@ -88,8 +88,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Handles a peer's report that it recorded another data directory for this node. Unless the peer's log is outdated,
-     * this node is quarantined: it does not vote until it is readmitted. {@code peer} is 0 if the sender is unknown.
+     * Stops this node from voting until it is readmitted, because a peer knows this node by a different data directory
+     * id. The mismatch means that this node has lost its data. The peer's report is ignored if the peer's log is
+     * outdated. {@code peer} is 0 if the sender is unknown.
      */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
@@ -147,9 +148,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Ends this node's quarantine, during which it must not vote, once the committed configurations list the id of its
-     * data directory. Also clears the stored reason for which peers reject this node, if no peer has rejected it for
-     * ten seconds.
+     * Lets this node vote again after a data loss, once the committed configurations list the id of its current data
+     * directory. Also forgets the last handshake rejection by a peer after ten seconds, unless this node still awaits
+     * readmission.
      */
     void tick(long now, LoggedMembership logs) {
         NodeMetadata own = metadata.now();

@@ -39,7 +39,7 @@ record LoggedMembership(
                 && all.stream().noneMatch(each -> each.membership().members().isEmpty());
     }
 
-    /** Returns whether any group has a nonempty configuration on this node. */
+    /** Returns whether this node knows the members of at least one Raft group. */
     boolean any() {
         return groups.get().stream()
                 .anyMatch(each -> !each.membership().members().isEmpty());
@@ -89,8 +89,8 @@ record LoggedMembership(
     }
 
     /**
-     * Returns the highest voter count among the groups that are replicated on all nodes. Returns 0 if the node {@code
-     * self} is not a voter in one of these groups.
+     * Returns the highest voter count among the groups that are replicated on all nodes. Returns 0 unless the node
+     * {@code self} is a voter in every one of these groups.
      */
     int voters(long self) {
         int most = 0;

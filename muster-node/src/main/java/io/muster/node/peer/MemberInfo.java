@@ -30,7 +30,7 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
      */
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 
-    /** Describes a member that is not a witness. */
+    /** Creates the details of a regular member, as opposed to a witness, which votes but keeps no application state. */
     public MemberInfo(String id, String address, long data, boolean awaitsPromotion) {
         this(id, address, data, awaitsPromotion, false);
     }
@@ -77,7 +77,7 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
                 .toList();
     }
 
-    /** Returns a member's role as the API reports it. */
+    /** Converts a member of a Raft configuration to its role in the public API: voter, witness, learner or leaving. */
     public static io.muster.Member.Role roleOf(Membership.Member member) {
         return switch (member.standing()) {
             case VOTER -> of(member).witness ? io.muster.Member.Role.WITNESS : io.muster.Member.Role.VOTER;
@@ -129,7 +129,8 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
     }
 
     /**
-     * Reads what {@link #encode} has written, or a later version of it.
+     * Decodes a member's details from bytes written by {@link #encode}. Unknown fields, which a newer release may have
+     * added, are skipped.
      *
      * @throws MalformedValueException if the bytes are malformed
      */

@@ -63,7 +63,10 @@ public final class MemberLabels {
         labels.remove(peer);
     }
 
-    /** Returns the nodes whose labels have changed since the last call. */
+    /**
+     * Returns the keys of the nodes whose labels have changed since the previous call of this method. Labels are
+     * strings that each node announces about itself to its peers.
+     */
     public Set<Long> takeChanged() {
         if (changed.isEmpty()) {
             return Set.of();

@@ -91,7 +91,10 @@ public record NodeMetadata(
         incarnations = List.copyOf(incarnations);
     }
 
-    /** Creates the metadata of a node that is not a witness. The remaining components are false, zero or empty. */
+    /**
+     * Creates node metadata with default values for the omitted components: {@code witness} and {@code resident} are
+     * false, {@code namedAt} is 0, and {@code incarnations} is empty.
+     */
     public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
         this(data, starts, quarantined, joins, met, false, false, 0, List.of());
     }
@@ -111,7 +114,10 @@ public record NodeMetadata(
         return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
     }
 
-    /** Returns a copy with a new data directory id, in which the current start counts as the first. */
+    /**
+     * Returns a copy of this metadata with the data directory id {@code newData}. The count of the node's starts is
+     * reset to 1.
+     */
     public NodeMetadata with(long newData) {
         return new NodeMetadata(
                 newData,
@@ -125,7 +131,7 @@ public record NodeMetadata(
                 incarnations.stream().limit(1).toList());
     }
 
-    /** Returns the id of the latest recorded start of the process, or 0 if none is recorded. */
+    /** Returns the random id that was generated at this node's most recent start, or 0 if no start is recorded. */
     public long incarnation() {
         return incarnations.isEmpty() ? 0 : incarnations.getFirst();
     }
@@ -161,8 +167,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns a copy which records that the configuration of every group declared at startup lists this node with its
-     * current data directory id.
+     * Returns a copy of this metadata with {@code resident} set to true. The flag means that the node has finished
+     * joining: every group declared at startup lists it with its current data directory id.
      */
     public NodeMetadata settled() {
         return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, incarnations);
@@ -180,24 +186,25 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns a copy for a node that has lost its log. Such a node must not vote or form a new cluster until the leader
-     * has readmitted it.
+     * Returns a copy of this metadata which records that the node has lost its log. The node then must not vote or form
+     * a new cluster until the leader has readmitted it.
      */
     public NodeMetadata afterDataLoss() {
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
     }
 
     /**
-     * Returns a copy for a node whose data directory the members have rejected. The node must not vote until it is
-     * readmitted, and no longer counts as an initial voter.
+     * Returns a copy of this metadata which records that the cluster has rejected this node's data directory. The node
+     * then must not vote until it is readmitted, and no longer counts as an initial voter.
      */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, incarnations);
     }
 
     /**
-     * Returns a copy for a node that the cluster has readmitted after a data loss, so that it may vote again. {@code
-     * configured} tells how recent the readmitting configurations are, and is stored as {@link #namedAt}.
+     * Returns a copy of this metadata which allows the node to vote again, because the cluster has readmitted it after
+     * a data loss. {@code configured} is the sum of the log indexes of the configuration entries that list the node
+     * again. It is stored as {@link #namedAt}.
      */
     NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);

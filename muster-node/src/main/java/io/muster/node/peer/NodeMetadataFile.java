@@ -52,7 +52,9 @@ public final class NodeMetadataFile {
         this.version = version;
     }
 
-    /** Creates the in-memory metadata of a node without storage. */
+    /**
+     * Returns an instance that keeps the metadata in memory and writes no file, for a node that has no data directory.
+     */
     public static NodeMetadataFile inMemory(NodeMetadata metadata) {
         return new NodeMetadataFile(null, metadata, 0);
     }
@@ -178,7 +180,7 @@ public final class NodeMetadataFile {
     }
 
     /**
-     * Replaces the metadata durably.
+     * Replaces the stored node metadata with {@code next}, and syncs the file to disk before returning.
      *
      * @throws LogFailedException if an I/O operation fails
      */

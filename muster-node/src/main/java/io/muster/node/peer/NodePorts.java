@@ -36,7 +36,7 @@ public interface NodePorts {
     /** Returns whether a peer was heard within two heartbeat intervals. */
     boolean responsive(long peer);
 
-    /** Returns the id of a member, or null if the key is unknown. */
+    /** Returns the configured node id of the member with the given numeric key, or null if there is no such member. */
     @Nullable
     String nameOf(long key);
 
@@ -44,7 +44,7 @@ public interface NodePorts {
     @Nullable
     String addressOf(long key);
 
-    /** Reports that a group's newest configuration has changed. */
+    /** Notifies the node that the membership in a group's latest configuration entry has changed. */
     void membersChanged();
 
     PeerAdmission peerAdmission();
@@ -76,7 +76,10 @@ public interface NodePorts {
 
     NodeMetrics metrics();
 
-    /** Returns the extra time that failure detection allows because this node has very many groups. */
+    /**
+     * Returns the nanoseconds that are added to the timeout after which a silent peer counts as unreachable. A node
+     * with very many groups waits longer, because notifying every group of an unreachable peer is costly.
+     */
     default long toleranceNanos() {
         return 0;
     }

@@ -62,7 +62,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Sets the sources of the groups' statuses and the members' addresses, before the first handshake.
+     * Supplies the Raft status of the local groups and the addresses of the members, which are needed to check and
+     * answer peers' handshakes. Must be called before the first handshake.
      *
      * @param replicas supplies the statuses of all groups
      * @param everywhere supplies the statuses of the static groups that have a replica on every member
@@ -102,8 +103,9 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns the id of a peer's data directory as the logged configuration lists it. The id stored from the peer's
-     * last handshake may be outdated, so that id is used only if the log lists none or this node has no storage.
+     * Returns the id of the data directory that a peer is expected to have. The id normally comes from the Raft
+     * configuration in the local log. If the log lists none, or this node stores nothing on disk, the id comes from the
+     * peer's last handshake, which may be outdated.
      */
     private long loggedData(long peer) {
         Membership.Member member = logs.member(peer);
@@ -317,8 +319,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Checks whether this node or a peer has been readmitted, expires join requests, and compares the voters' clocks.
-     * Called on every tick.
+     * Runs the periodic checks on peers, once per tick. It detects whether this node or a peer has been readmitted
+     * after a data loss, drops expired join requests, and compares the voters' wall clocks.
      */
     public void tick(long now) {
         identity.tick(now, logs);
@@ -351,7 +353,10 @@ public final class PeerAdmission implements HandshakePolicy {
         return peerRegistry.completed(key, logged);
     }
 
-    /** Returns a number that grows whenever this node's identity or a peer's record changes. */
+    /**
+     * Returns a counter by which callers detect changes. It increases when this node loses or regains its peers' trust
+     * in its data directory, and when the handshake data recorded for a peer changes.
+     */
     public long peerVersion() {
         return identity.version() + peerRegistry.version();
     }

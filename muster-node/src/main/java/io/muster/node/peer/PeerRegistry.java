@@ -71,7 +71,10 @@ public final class PeerRegistry {
         version++;
     }
 
-    /** Records the handshake of a peer. */
+    /**
+     * Keeps in memory what a peer has reported in its latest handshake, including its labels. Also determines which of
+     * this node's command types the peer cannot apply.
+     */
     public void note(long key, HandshakeInfo shown) {
         Set<Integer> unknown = null;
         // A witness applies no commands.
@@ -115,7 +118,10 @@ public final class PeerRegistry {
         put(key, new Peer(old.handshake, old.lacking, old.metadataVersion, directory));
     }
 
-    /** Marks a voter that lacks entries which it acknowledged, so that its next handshake is rejected. */
+    /**
+     * Records that a voter has lost log entries that it once acknowledged. The voter's next handshake is then rejected
+     * as coming from an old copy of its data directory.
+     */
     void distrust(long key) {
         NodeMetadata.Met known = metadata.now().met().get(key);
         if (known != null) {
@@ -123,7 +129,10 @@ public final class PeerRegistry {
         }
     }
 
-    /** Stores the new data directories of readmitted peers once the local log lists them, and expires join requests. */
+    /**
+     * Saves to disk the new data directory id of each peer that has rejoined after a data loss, once the local log
+     * confirms that id. Also drops expired join requests.
+     */
     void tick(long now, LoggedMembership logs) {
         if (anyAhead) {
             new TreeSet<>(peers.keySet()).forEach(key -> {
@@ -151,12 +160,18 @@ public final class PeerRegistry {
         return met == null ? 0 : met.data();
     }
 
-    /** Returns whether other members have readmitted a peer while this node's log does not say so yet. */
+    /**
+     * Returns whether a peer has rejoined the cluster after a data loss through a configuration change that this node's
+     * log does not show yet.
+     */
     public boolean isAheadOfLog(long key) {
         return peer(key).readmitted != null;
     }
 
-    /** Returns whether a peer's identity is durably recorded, so that its messages may be processed. */
+    /**
+     * Returns whether this node may process a peer's Raft messages. It may do so once it has saved to disk which data
+     * directory the peer presented in its handshake.
+     */
     public boolean mayCount(long key) {
         return metadata.isDurable() || peer(key).metadataVersion <= metadata.durable();
     }
@@ -200,9 +215,10 @@ public final class PeerRegistry {
     }
 
     /**
-     * Returns the id of a member that cannot apply a command, or null if all can.
+     * Returns the node id of a member whose application version does not support the command type {@code command}, or
+     * null if all members support it.
      *
-     * @param nameOf returns the id of a member, and null for a node that has left
+     * @param nameOf maps a node key to the member's node id, or to null if the node has left the cluster
      */
     public @Nullable String whoLacks(int command, LongFunction<@Nullable String> nameOf) {
         if (command == 0 || !mixed) {

@@ -154,7 +154,10 @@ public final class RequestRouter {
         return handshake != null && handshake.requests();
     }
 
-    /** Passes a received request to its handler. */
+    /**
+     * Runs the handler that is registered for the topic of a peer's request, outside the event loop. Replies with an
+     * error if the topic has no handler or the peer has too many open requests. Latency probes are answered directly.
+     */
     public void onRequest(long peer, DirectCall.Request request) {
         Function<byte[], CompletableFuture<byte[]>> handler = api.handler(request.topic());
         int bytes = request.payload().size() - request.topicBytes();
@@ -241,7 +244,10 @@ public final class RequestRouter {
         return acceptsRequests(peer) && node.send(peer, response);
     }
 
-    /** Completes the request that a response belongs to, if it is still open. */
+    /**
+     * Completes the future of a request that this node sent, with the result or error in the peer's response. A
+     * response that matches no pending request is treated as the answer to a latency probe.
+     */
     public void onResponse(long peer, Response response) {
         Sent open = sent.get(response.token());
         if (open == null || open.peer != peer) {
@@ -286,7 +292,10 @@ public final class RequestRouter {
         return tasks.isEmpty();
     }
 
-    /** Fails all open and future requests. */
+    /**
+     * Fails every node-to-node request that this node has sent and that still awaits its response. Requests sent after
+     * this call fail too.
+     */
     public void close() {
         tasks.close(task -> task.work.run());
         List.copyOf(sent.values()).forEach(open -> fail(open, Reason.NO_RESPONSE, "this node has stopped"));

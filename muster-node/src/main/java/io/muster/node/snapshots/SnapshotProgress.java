@@ -11,12 +11,17 @@ public final class SnapshotProgress {
     final NodeMetrics metrics;
 
     /**
-     * The latest durable snapshot, for as long as the log still keeps some of the entries that the snapshot covers.
-     * Null once those entries have been released for deletion. The snapshot thread writes this field while a snapshot
-     * is being taken; at other times the applier thread does.
+     * The snapshot up to which the log can still be compacted, or null if there is none. After a snapshot, the log
+     * keeps some older entries for lagging followers. This field holds that snapshot until those entries may be deleted
+     * too.
+     *
+     * <p>The snapshot thread writes this field while a snapshot is being taken. At other times the applier thread does.
      */
     public volatile @Nullable SnapshotMark tail;
-    /** The number of entries covered by the snapshot that the log keeps for lagging followers. */
+    /**
+     * The number of log entries to keep before the snapshot's index when the log is compacted. They let a slightly
+     * lagging follower catch up without downloading the snapshot.
+     */
     public volatile long retain;
     /** Size of the latest snapshot in bytes. */
     public volatile long size;
@@ -25,7 +30,7 @@ public final class SnapshotProgress {
     /** The cause of the last failed snapshot, kept for the caller that requested it; null if there is none. */
     public volatile @Nullable Exception failure;
 
-    /** When the latest snapshot was completed or abandoned. */
+    /** The monotonic time in nanoseconds at which the group's latest snapshot was completed or abandoned. */
     public volatile long endedAt;
 
     private final LongSupplier nanoTime;
@@ -35,7 +40,10 @@ public final class SnapshotProgress {
         this.nanoTime = nanoTime;
     }
 
-    /** Records that the snapshot is durable or was abandoned. Thread-safe. */
+    /**
+     * Marks the group's snapshot as no longer in progress, and records the time. Called when the snapshot is on disk or
+     * writing it was abandoned. Thread-safe.
+     */
     public void end() {
         endedAt = nanoTime.getAsLong();
         underway = false;

@@ -24,7 +24,7 @@ final class SnapshotSender {
      * memory.
      */
     private static final int OPEN_MAX = 8;
-    /** How long a snapshot stays open after a peer last requested a chunk of it. */
+    /** How long this node keeps a snapshot file open for sending after a peer last requested a chunk of it. */
     private static final long KEEP_NANOS = 60_000_000_000L;
 
     private record Key(int group, EntryId last) {}
@@ -39,7 +39,7 @@ final class SnapshotSender {
     }
 
     private final SnapshotStore store;
-    /** The open snapshots, least recently used first. */
+    /** The snapshot files that are kept open for peers to download, least recently used first. */
     private final LinkedHashMap<Key, OpenSnapshot> openSnapshots = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The key of the peer that most recently downloaded from this node, or 0 if there is none. */
@@ -123,7 +123,7 @@ final class SnapshotSender {
         return fresh;
     }
 
-    /** Closes the snapshots that have not been requested recently. */
+    /** Closes each snapshot file of which no peer has requested a chunk for a minute. */
     void closeIdle(long nowNanos) {
         while (!openSnapshots.isEmpty() && nowNanos - openSnapshots.firstEntry().getValue().usedAt >= KEEP_NANOS) {
             openSnapshots.pollFirstEntry().getValue().reader.close();

@@ -83,7 +83,10 @@ final class SnapshotSourceSelector {
         }
     }
 
-    /** Returns the snapshot that a follower offers, or null if none does yet. */
+    /**
+     * Returns the log position and membership of the snapshot that the chosen follower can send. Returns null while no
+     * follower has reported a recent enough snapshot.
+     */
     @Nullable
     SnapshotMark found() {
         return found;
@@ -148,7 +151,10 @@ final class SnapshotSourceSelector {
         }
     }
 
-    /** Handles a follower's reply that it has no snapshot. */
+    /**
+     * Gives up on the follower that was last asked for a snapshot, if {@code chunk} is its reply that it has none. Any
+     * other chunk is ignored.
+     */
     void received(long peer, Call.SnapshotPiece chunk) {
         if (isAnswer(peer, chunk.token()) && !chunk.found()) {
             dismiss();

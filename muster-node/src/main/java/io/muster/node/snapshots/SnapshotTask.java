@@ -89,7 +89,10 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A request to write a frozen copy of the state as a snapshot. */
+    /**
+     * A task that makes the snapshot thread write a point-in-time view of a group's state to a snapshot, while the
+     * applier thread continues to apply entries.
+     */
     public static final class Save extends SnapshotTask {
         final int group;
         public final SnapshotMark mark;
@@ -135,7 +138,10 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A notification that a peer has reconnected, so that chunk requests in flight must be repeated. */
+    /**
+     * A task that tells the snapshot thread that a peer has reconnected. Unanswered requests to that peer for snapshot
+     * chunks may have been lost, and must be sent again.
+     */
     public static final class Connected extends SnapshotTask {
         final long peer;
 

@@ -275,7 +275,10 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Records a failed snapshot. No data is lost, but the log keeps growing. */
+    /**
+     * Records in {@code progress} and in the metrics that a snapshot could not be written, and logs a warning. No data
+     * is lost, but the Raft log keeps growing until a later snapshot succeeds.
+     */
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
         progress.failure = why;
         progress.end();
@@ -400,9 +403,11 @@ public final class SnapshotWorker implements Duty {
     }
 
     /**
-     * Handles a download whose sender no longer has the snapshot or does not answer. If the latest offer of a snapshot
-     * names another node or snapshot, switches to that. Otherwise fails the download, immediately if the snapshot is
-     * gone, or else after {@link #TRIES} timeouts.
+     * Redirects or fails a snapshot download whose sender is silent or no longer has the snapshot.
+     *
+     * <p>If another node has since offered a snapshot, the download continues from that node. If the snapshot is gone,
+     * the download restarts with a newly offered one, or fails if there is none. A silent sender fails the download
+     * after {@link #TRIES} timeouts.
      */
     private void switchSource(SnapshotFetch active, long now) {
         Offer offer = Objects.requireNonNull(offers.get(active.group()));
@@ -451,7 +456,10 @@ public final class SnapshotWorker implements Duty {
         wakeSignal.awake();
     }
 
-    /** Closes all files. A partial download is kept for the next start. */
+    /**
+     * Discards the queued tasks, and closes the snapshot files that are being sent or downloaded. A partly downloaded
+     * file is kept, so that the download can resume after a restart.
+     */
     @Override
     public void close() {
         tasks.close(task -> {});

@@ -49,7 +49,10 @@ public final class Applier implements Duty {
      */
     private static final long SNAPSHOT_POLL_NANOS = 1_000_000_000L;
 
-    /** The polling interval while a caller waits for a snapshot. */
+    /**
+     * The maximum time for which an idle applier thread sleeps while a caller's snapshot request is pending. It then
+     * checks whether the snapshot can start or has finished.
+     */
     private static final long REQUEST_NANOS = 2_000_000L;
 
     private final Mailbox<LoopEvent> loop;
@@ -139,7 +142,10 @@ public final class Applier implements Duty {
         }
     }
 
-    /** Applies entries, and pauses at each index at which a caller has requested a snapshot. */
+    /**
+     * Applies a task's committed entries to the state machine. If a caller has requested a snapshot at an index among
+     * them, starts that snapshot before applying the entries after the index.
+     */
     private void applyAndCapture(ApplyTask.Entries task) {
         int size = task.entries.size();
         for (int from = 0, to; from < size; from = to) {
@@ -188,7 +194,10 @@ public final class Applier implements Duty {
         }
     }
 
-    /** Applies entries. Returns false if a restored snapshot already covers all of them. */
+    /**
+     * Applies the task's committed log entries to the state machine, and completes the writes that wait for them.
+     * Returns false if nothing was applied because a restored snapshot already includes all of the entries.
+     */
     private boolean apply(ApplyTask.Entries task) {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * of a lease. Shards run no user code, so more appliers than processors would only add context switches.
  */
 public final class ApplierPool {
-    /** The maximum number of applier threads for each kind of group. Each one costs memory. */
+    /**
+     * The maximum number of applier threads for each of the three kinds of group: application groups, built-in services
+     * and shards. The number is limited because each thread costs memory.
+     */
     static final int MAX = 8;
 
     public static final ApplierPool NONE = new ApplierPool();

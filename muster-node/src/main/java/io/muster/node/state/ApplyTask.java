@@ -24,7 +24,10 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
      */
     public static final class Entries extends ApplyTask {
         final List<Entry> entries;
-        /** The waiting call of each entry, or null where there is none. */
+        /**
+         * The callers that await the results of the log entries, in the same order as the entries. An element is null
+         * if no caller awaits that entry.
+         */
         final @Nullable Waiter[] waiters;
 
         public Entries(int group, GroupStateMachine state, List<Entry> entries, @Nullable Waiter[] waiters) {

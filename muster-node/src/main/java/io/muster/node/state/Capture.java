@@ -35,12 +35,18 @@ public final class Capture {
         return stored;
     }
 
-    /** Sets the log index at which to take the snapshot. The request fails if later entries are already applied. */
+    /**
+     * Sets the log index at which to take the requested snapshot. This snapshot request fails if the state machine has
+     * already applied entries beyond that index.
+     */
     public void at(long committed) {
         index = committed;
     }
 
-    /** Returns the log index of the requested snapshot. The applier replaces {@link #CURRENT} with the actual index. */
+    /**
+     * Returns the log index at which the snapshot is to be taken. For a snapshot of the current state, the value is
+     * {@link #CURRENT} until the applier thread sets the actual index.
+     */
     public long index() {
         return index;
     }

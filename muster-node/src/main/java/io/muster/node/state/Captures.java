@@ -57,9 +57,11 @@ final class Captures {
     }
 
     /**
-     * Called after a group has replaced its state with a snapshot from another node. Fails the snapshot requests of
-     * backups that have not started yet, except requests for the current state. The other node may already have
-     * discarded data that such a backup needs.
+     * Fails a group's waiting snapshot requests after the group has installed a snapshot from another node. Backups
+     * make these requests, and the other node may already have discarded data that a backup needs.
+     *
+     * <p>A request is kept if its snapshot has already started, or if it asks for the current state rather than for a
+     * specific log index.
      */
     void installed(int group) {
         List<Open> all = groups.get(group);
@@ -107,8 +109,9 @@ final class Captures {
     }
 
     /**
-     * Starts each requested snapshot of one group that can now be taken, and reports those that have finished. Removes
-     * released and failed requests from {@code all}, and returns true if the list is then empty.
+     * Advances {@code all}, the pending snapshot requests of one group. Starts each snapshot that can now be taken, and
+     * notifies the callers of finished ones. Requests that have failed or that their caller has ended are removed.
+     * Returns true if no request remains.
      */
     private boolean advance(List<Open> all, long now) {
         ApplyTask.Snapshot any = all.getFirst().task;

@@ -88,7 +88,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** Records that the restored snapshot {@code to} is newer than requested, so entries up to it are skipped. */
+    /** Makes the applier skip the queued log entries that the just-restored snapshot {@code to} already includes. */
     void skipTo(SnapshotMark to) {
         skippedTo = to.last().index();
     }
@@ -179,8 +179,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Sets the function that starts the tracing span of an entry, or returns null if the entry is not traced. Must be
-     * called before the first entry is applied.
+     * Sets the function that starts a tracing span when a log entry is applied. The function returns null for an
+     * untraced entry. Must be called before the first entry is applied.
      */
     public void traceWith(Function<Entry, Tracer.@Nullable Span> starter) {
         spans = starter;
@@ -256,8 +256,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Captures the state for writing in the background, or returns null if that is unsupported. Only the applier thread
-     * calls this.
+     * Returns a point-in-time view of the state that another thread can write to a snapshot, or null if the state
+     * machine does not support that. Only the applier thread calls this.
      */
     @Nullable
     StateWriter freeze() {

@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("apply")
 public final class SnapshotScheduler {
     /**
-     * The minimum number of bytes that a group must append to the log before it takes a snapshot merely because its log
-     * has grown large relative to its last snapshot.
+     * The lower bound, in bytes, of the log growth that triggers a snapshot by ratio. A group takes a snapshot when its
+     * new log entries reach a configured multiple of its last snapshot's size. Without this bound, a small state would
+     * be saved too often.
      */
     private static final long RATIO_BYTES_MIN = 16L << 20;
     /**
@@ -79,7 +80,10 @@ public final class SnapshotScheduler {
             this.progress = progress;
         }
 
-        /** Restarts the counts of entries, bytes and time that make the next snapshot due. */
+        /**
+         * Starts a new snapshot interval for the group, by resetting its counts of applied entries, bytes and elapsed
+         * time. {@code written} is the number of bytes that all groups have written to the log so far.
+         */
         private void begin(long now, long written) {
             entries = 0;
             bytes = 0;
@@ -115,7 +119,10 @@ public final class SnapshotScheduler {
     private long sizes;
 
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
-    /** Deleted groups that have not been reported to the snapshot thread yet. */
+    /**
+     * The queue of removed groups whose snapshots must still be deleted. A group leaves the queue when the snapshot
+     * thread accepts the deletion task.
+     */
     private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
     /**
@@ -160,7 +167,10 @@ public final class SnapshotScheduler {
         return known;
     }
 
-    /** Counts applied entries, and takes a snapshot if one is due. */
+    /**
+     * Adds the entries that were just applied to the group's counts of entries and bytes since its last snapshot.
+     * Starts a new snapshot if a count has reached its threshold and nothing prevents one now.
+     */
     void applied(ApplyTask.Entries task, long now) {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
@@ -203,16 +213,19 @@ public final class SnapshotScheduler {
         due.progress.tail = mark;
     }
 
-    /** Deletes a group's snapshots once the snapshot thread has finished its work on them. */
+    /**
+     * Stops scheduling snapshots of a group, and asks the snapshot thread to delete the stored ones after its earlier
+     * tasks. {@code then} runs after the deletion.
+     */
     void forget(int group, Runnable then) {
         groups.remove(group);
         gone.addLast(new Gone(group, then));
     }
 
     /**
-     * Takes the snapshots that have become due.
+     * Starts a snapshot of each group that needs one because the log has grown or the snapshot interval has passed.
      *
-     * @return whether a due snapshot must wait for the snapshot thread
+     * @return true if some group's snapshot had to be postponed, for example because the snapshot thread is busy
      */
     boolean takeDueSnapshots(long now) {
         while (!unsent.isEmpty() && snapshotWorker.offer(unsent.getFirst())) {
@@ -298,7 +311,10 @@ public final class SnapshotScheduler {
         return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));
     }
 
-    /** Starts a snapshot, and records how long that has blocked this applier. */
+    /**
+     * Starts a snapshot of a group, and records in the metrics for how long this kept the applier thread from applying
+     * entries.
+     */
     private void takeTimed(int group, Due due, long now) {
         long began = applyProgress.recordProgress();
         take(group, due, now);
@@ -358,7 +374,10 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** Returns how many more snapshots may be in progress. */
+    /**
+     * Returns how many more automatic snapshots may start now without exceeding {@code UNDERWAY_MAX}, the limit on
+     * concurrent snapshots.
+     */
     private int freeSlots() {
         int freeSlots = UNDERWAY_MAX;
         for (Due due : groups.values()) {

@@ -36,8 +36,8 @@ final class StateLock {
     }
 
     /**
-     * Acquires the read lock, or returns false after the timeout. A waiting applier goes first, so that readers cannot
-     * starve it.
+     * Acquires the read lock and returns true, or returns false after {@code nanos} nanoseconds. If the applier thread
+     * is waiting for the write lock, it goes first, so that readers cannot starve it.
      */
     boolean lockRead(long nanos) throws InterruptedException {
         if (enter()) {

@@ -59,7 +59,10 @@ public final class BackupFormat {
 
     private BackupFormat() {}
 
-    /** Writes a backup and returns its description. */
+    /**
+     * Writes a backup to {@code target}: a header, the snapshot of each group in {@code parts}, and a checksum. Returns
+     * the backup's metadata, including its size and checksum.
+     */
     public static Backup write(
             OutputStream target,
             Instant time,
@@ -91,7 +94,10 @@ public final class BackupFormat {
         return manifest.describe(bytes, sum);
     }
 
-    /** Checks a backup without decrypting it, and writes the bytes that it reads to {@code copy}. */
+    /**
+     * Verifies the format and checksum of a backup without decrypting it, and returns the backup's metadata. Every byte
+     * read is also written to {@code copy}.
+     */
     public static Backup verify(InputStream in, OutputStream copy) {
         return read(in, copy, null, (part, chunk, last) -> {});
     }

@@ -55,8 +55,8 @@ import org.jspecify.annotations.Nullable;
 public final class ForcedRecovery {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /**
-     * The segment size during a recovery. It is small because the disk may be almost full, but suffices for 16,000
-     * groups.
+     * The size in bytes of the log segment files that a forced recovery writes. It is small because the disk may be
+     * almost full, but suffices for 16,000 groups.
      */
     private static final int SEGMENT_BYTES = 4 << 20;
     /**
@@ -82,7 +82,10 @@ public final class ForcedRecovery {
         this.environment = environment;
     }
 
-    /** Returns the text with which the operator must confirm the recovery. */
+    /**
+     * Returns the phrase that the operator must supply to confirm a forced recovery, which turns this node into a new
+     * single-voter cluster. The phrase contains the node id.
+     */
     static String confirmation(LogIdentity known) {
         return known.owner().nodeId() + " goes on alone";
     }

@@ -52,8 +52,9 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Returns the data directory id that a stored configuration lists for the node {@code key}, if that node is the
-     * configuration's only voter. Otherwise returns empty.
+     * Recovers this node's data directory id from the stored Raft configurations, after the metadata file was lost.
+     * Returns empty unless some group lists the node {@code key} as its only voter and records the id. A sole voter
+     * must keep its id, because no peer could readmit it under a new one.
      */
     Optional<Long> dataOfOnlyVoter(long key) {
         return common().map(group -> newest(restored(group)))

@@ -66,7 +66,10 @@ public record InitialVoters(Map<Long, String> ids) {
         return of(Stream.concat(peers, Stream.of(config.node().id())).toList());
     }
 
-    /** Returns whether the configuration gives the id of every peer. */
+    /**
+     * Returns whether the settings list every peer with its node id, rather than by address only. Returns false if
+     * peers are found through discovery.
+     */
     public static boolean allNamed(MusterConfig config) {
         return !config.peers().discovered() && config.peers().list().stream().allMatch(peer -> peer.id() != null);
     }
@@ -90,7 +93,10 @@ public record InitialVoters(Map<Long, String> ids) {
         return Membership.of(members);
     }
 
-    /** Returns the first entry of every log, which is the configuration with these voters. */
+    /**
+     * Returns the configuration entry that lists these voters. It is stored at index 1 of each Raft log of a new
+     * cluster.
+     */
     Entry first() {
         return new Entry(1, 1, EntryKind.CONFIG, membership().encode());
     }

@@ -57,16 +57,19 @@ public final class LogWriter implements Duty {
     private long segments;
 
     /**
-     * Takes ownership of a log.
+     * Creates the writer that performs all writes to {@code log} on the log thread. Closing the writer closes the log.
      *
-     * @param onSegment called when the next segment should be prepared
+     * @param onSegment called when the next log segment file should be allocated in advance
      * @param onSpaceChange called when the log's free space changes
      */
     public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onSpaceChange) {
         this(log, loop, onSegment, onSpaceChange, Runnable::run);
     }
 
-    /** Creates a writer that owns the log. {@code timer} runs and measures each fsync. */
+    /**
+     * Creates the writer that performs all writes to {@code log} on the log thread. Each fsync is passed to {@code
+     * timer}, which must run it and can measure its duration.
+     */
     public LogWriter(
             LogStore log,
             Mailbox<LoopEvent> loop,
@@ -124,7 +127,10 @@ public final class LogWriter implements Duty {
         }
     }
 
-    /** Processes one write batch or one other task. */
+    /**
+     * Processes the head of the log thread's task queue. Consecutive log writes are combined into one batch, which is
+     * written and synced to disk. Any other task, such as reading entries, runs alone.
+     */
     private void next(long nowNanos) {
         if (batch.isEmpty()) {
             // A batch that waits for disk space would have to go first.

@@ -169,7 +169,10 @@ public record NodeStorage(
         }
     }
 
-    /** The cluster that a new node bootstraps or joins. The initial voters are null if it joins. */
+    /**
+     * The id and the initial voters of the cluster for which a new data directory is initialized. {@code initialVoters}
+     * is null if the node joins an existing cluster.
+     */
     public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
         public static Origin bootstrapping(InitialVoters initialVoters, String clusterName) {
             return new Origin(initialVoters, initialVoters.clusterId(clusterName));
@@ -370,7 +373,10 @@ public record NodeStorage(
         return snapshots;
     }
 
-    /** Returns an action that closes the snapshots and then runs {@code next}, even if closing fails. */
+    /**
+     * Returns an action that closes the snapshot store and then runs {@code next}. A failure to close the store is only
+     * logged.
+     */
     private static Runnable closing(SnapshotStore snapshots, Runnable next) {
         return () -> {
             try {
@@ -481,7 +487,7 @@ public record NodeStorage(
         return new DeploymentRejectedException(List.of("MUSTER-1508 " + text));
     }
 
-    /** Releases the storage after a failed start. */
+    /** Closes the log and the snapshot store, and unlocks the data directory. Used when the node fails to start. */
     public void close() {
         log.close();
         release.run();

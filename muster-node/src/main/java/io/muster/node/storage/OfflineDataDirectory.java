@@ -102,11 +102,11 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /**
-     * Locks and inspects the data directory. If data is lost, moves the files aside, so that the node fetches the data
-     * from its peers after its next start.
+     * Locks the data directory and checks it for damage. If data has been lost, moves the log and the snapshots to a
+     * subdirectory, so that the node fetches the data from its peers after its next start.
      *
-     * @param others whether peers have confirmed that they hold the data; otherwise the node metadata must show that
-     *     peers exist
+     * @param others true if peers have confirmed that they hold the data. If false, the files are moved only if the
+     *     node metadata shows that this node has peers
      */
     public Repair repair(boolean others) {
         return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> repair(inspect(), others));

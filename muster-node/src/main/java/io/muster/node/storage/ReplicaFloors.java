@@ -56,8 +56,9 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Loads from {@code placement.state} the term, vote and voting restriction of each shard whose log this node has
-     * deleted or never had. The result is empty if the file does not exist.
+     * Loads the file {@code placement.state}, or returns an empty instance if the file does not exist. The file covers
+     * each shard whose log this node has deleted or never had. It stores this node's term and vote, and the log index
+     * that the shard's configuration entry must exceed before this node may vote again.
      *
      * @throws StorageException if the file is damaged
      */
@@ -140,8 +141,8 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Returns the highest log index at which a configuration of the group gives this node no right to vote, or {@link
-     * #NONE} if there is no restriction.
+     * Returns the log index that a group's configuration entry must exceed before this node may vote in that group, or
+     * {@link #NONE} if there is no such restriction.
      *
      * <p>A node that deleted a group's log and later rejoins the group replays old configurations, which may list the
      * node as a voter. The node no longer has the entries that it acknowledged then, so it must not vote under those
@@ -185,8 +186,8 @@ public final class ReplicaFloors {
     }
 
     /**
-     * Returns the number of shards whose log this node has deleted or never had, and has not received from a leader
-     * since.
+     * Returns the number of shards for which this node lacks a usable log. These are the shards whose log the node
+     * deleted or never had, and which no leader has refilled yet.
      */
     long missing(LogStore log) {
         return rows.entrySet().stream()

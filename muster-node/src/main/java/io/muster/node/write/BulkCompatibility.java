@@ -36,7 +36,11 @@ public final class BulkCompatibility {
         this.applied = applied;
     }
 
-    /** Returns why this leader cannot append a bulk write, or null if it can. */
+    /**
+     * Checks that every member can apply a bulk write, which is a log entry with several commands. Returns the
+     * exception that refuses the write if a member runs too old a release or has not connected yet. Otherwise returns
+     * null.
+     */
     @Nullable
     MusterException refusal(@Nullable CommandId id) {
         if (applied.getAsBoolean()) {
@@ -58,7 +62,10 @@ public final class BulkCompatibility {
         return null;
     }
 
-    /** Returns why a bulk write cannot be forwarded to a leader, or null if it can. */
+    /**
+     * Returns the exception that refuses a bulk write (several commands in one log entry) if the leader's Muster
+     * release is too old for it. Returns null if the write may be forwarded to the leader.
+     */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id) {
         return isOlder(leader)

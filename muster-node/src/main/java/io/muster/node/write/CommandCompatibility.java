@@ -58,8 +58,8 @@ public final class CommandCompatibility {
     }
 
     /**
-     * Returns the exception that refuses a bulk write because the leader's release does not support it, or null if the
-     * write may be forwarded.
+     * Checks a write before it is forwarded to the leader. Returns the exception with which to fail the write if it is
+     * a bulk write and the leader's software version does not support those. Otherwise returns null.
      */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id, Payload envelope) {

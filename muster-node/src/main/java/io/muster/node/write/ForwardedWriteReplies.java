@@ -34,7 +34,9 @@ public final class ForwardedWriteReplies {
         this.versions = versions;
     }
 
-    /** Replies with the result of an applied write. */
+    /**
+     * Sends the outcome of a write to the node that forwarded it, after this leader has applied the write's log entry.
+     */
     public void applied(RemoteCall call, Applied result) {
         switch (result.kind()) {
             case RESULT, DUPLICATE, SESSION_OPENED ->
@@ -83,19 +85,22 @@ public final class ForwardedWriteReplies {
         return refusal != null;
     }
 
-    /** Replies that a write was refused and had no effect. */
+    /**
+     * Tells the node that forwarded a write that the local Raft replica has refused it, so that the write had no
+     * effect.
+     */
     public void refuse(RemoteCall call, Refusal refusal) {
         MusterException said = RefusalMapper.of(
                 refusal, null, node::nameOf, node.config().timing().electionTimeout());
         reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(said)));
     }
 
-    /** Replies that a write is malformed. */
+    /** Tells the node that forwarded a write that the write was rejected as malformed, for the reason {@code why}. */
     public void reject(RemoteCall call, String why) {
         reply(call, Call.Reply.REFUSED, 0, text(CommandRejectedException.CODE + " " + why));
     }
 
-    /** Replies that the outcome of a write is unknown. */
+    /** Tells the node that forwarded a write that this node does not know whether the write will be applied. */
     public void lost(RemoteCall call) {
         reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
     }

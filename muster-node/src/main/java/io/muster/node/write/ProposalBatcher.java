@@ -98,16 +98,19 @@ public final class ProposalBatcher {
         return batchBytes + closedBytes;
     }
 
-    /** Holds back proposals until a monotonic time, replacing any earlier pause. A time in the past ends the pause. */
+    /**
+     * Delays appending new proposals to the log until the monotonic time {@code nanos}. This replaces any time set
+     * earlier, so a time in the past ends the delay.
+     */
     public void pauseUntil(long nanos) {
         pauseRequested = true;
         pauseEnd = nanos;
     }
 
     /**
-     * Starts or ends the pause of proposals that {@link #pauseUntil} has requested. The pause applies only while this
-     * node is the leader. After a loss of leadership the waiting proposals are released, so that the replica refuses
-     * them and the writes are retried on the new leader.
+     * Decides whether new proposals are held back. They are held back while this node is the leader and the time set by
+     * {@link #pauseUntil} has not passed. After a loss of leadership they are passed to the Raft replica, which refuses
+     * them, so that the writes are retried on the new leader.
      */
     public void updatePause(long now, boolean leads) {
         pauseRequested &= pauseEnd - now > 0;
@@ -160,13 +163,18 @@ public final class ProposalBatcher {
         accepted.addLast(new Accepted(effect.id(), asked.removeFirst()));
     }
 
-    /** Removes and returns the call whose proposal the replica has refused. */
+    /**
+     * Removes the oldest proposal that the Raft replica had not answered yet, and returns its waiting caller. Called
+     * when the replica refuses a proposal. The replica answers proposals in order, so the refusal applies to the
+     * oldest.
+     */
     public Waiter refused() {
         return asked.removeFirst();
     }
 
     /**
-     * Removes and returns the waiting caller of each committed entry, with null for an entry that has none.
+     * Returns the callers that wait for the given committed entries, and stops tracking those callers. The array has
+     * one element per entry, which is null if no caller waits for that entry.
      *
      * @param lost receives the callers whose entry was overwritten by another leader
      */
@@ -196,7 +204,10 @@ public final class ProposalBatcher {
         }
     }
 
-    /** Returns the number of this node's proposals that have not been passed to the applier yet. */
+    /**
+     * Returns the number of writes that this leader has proposed to Raft but has not yet handed to the applier thread
+     * as committed entries.
+     */
     public int waiting() {
         return accepted.size() + asked.size();
     }

@@ -83,7 +83,10 @@ public final class SessionOpener {
         return new WriteCall(group, options, new CallFuture<>(environment), null);
     }
 
-    /** Marks a session as open, after the call that opens it has been applied. */
+    /**
+     * Marks this node's deduplication session as open, so that writes can be sent in it. {@code call} is the internal
+     * write that has just registered the session with the replicas.
+     */
     void opened(WriteCall call) {
         NodeSession session = call.session;
         if (session != null && session.state == NodeSession.State.OPENING) {

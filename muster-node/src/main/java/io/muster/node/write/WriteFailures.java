@@ -40,9 +40,11 @@ final class WriteFailures {
     }
 
     /**
-     * Sets the exception to report for a write whose deadline has passed. A write that was never refused itself takes
-     * the reason from {@code ahead}, the refusal of the first write in the queue. A storage failure can cause the lack
-     * of a leader, so a known storage failure is reported in place of a missing leader.
+     * Chooses the exception to report for a write that has timed out, and stores it in {@code call}.
+     *
+     * <p>{@code ahead} is the reason why the first write in the queue was refused. It is used if {@code call} only
+     * waited behind that write. A known storage failure is reported instead of a missing leader, because full disks can
+     * prevent an election.
      */
     void explain(WriteCall call, @Nullable MusterException ahead) {
         if (call.refusal == null && ahead != null) {

@@ -199,7 +199,7 @@ public final class WriteRouter {
         wake(now);
     }
 
-    /** Retries the waiting calls if the peer that has connected is the leader. */
+    /** Schedules an immediate retry of the queued writes if {@code peer}, which has just connected, is the leader. */
     public void callsConnected(long peer, long now) {
         if (peer == leader) {
             wake(now);
@@ -233,7 +233,7 @@ public final class WriteRouter {
         }
     }
 
-    /** Retries or fails a call whose attempt the local replica has refused without appending it. */
+    /** Retries or fails a write that the local Raft replica has refused to append to the log. */
     public void refused(WriteCall call, Refusal refusal, long now) {
         refused(call, RefusalMapper.of(refusal, call.id, node::nameOf, election), now);
     }
@@ -313,7 +313,10 @@ public final class WriteRouter {
         fail(call, new IdempotencyConflictException(call.key == null ? "" : call.key, call.id), now);
     }
 
-    /** Handles the leader's reply to a forwarded call. */
+    /**
+     * Completes, fails or retries a write that this node forwarded to the leader, according to the leader's reply. The
+     * reply is ignored if no write awaits it.
+     */
     public void reply(Call.Reply reply, long now) {
         WriteCall call = remote.remove(reply.token());
         if (call == null) {
@@ -409,7 +412,10 @@ public final class WriteRouter {
         return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
     }
 
-    /** Makes all waiting calls due for a retry in this loop iteration. */
+    /**
+     * Cancels the retry delay of every queued write, so that the writes are retried in the current iteration of the
+     * event loop.
+     */
     private void wake(long now) {
         woken = true;
         for (WriteCall call : waiting.values()) {
@@ -418,8 +424,8 @@ public final class WriteRouter {
     }
 
     /**
-     * Retries the waiting writes if an event in the current iteration of the event loop allows them to proceed, such as
-     * a change of leader or the opening of the session.
+     * Retries the waiting writes if something has unblocked them since the last call. Examples are the election of a
+     * new leader and the opening of this node's deduplication session.
      */
     public void retryUnblocked(long now) {
         if (woken) {
@@ -428,7 +434,10 @@ public final class WriteRouter {
         }
     }
 
-    /** Retries due calls in arrival order. No call overtakes an earlier one that waits. */
+    /**
+     * Resends the queued writes in the order of their submission. Stops at the first write that cannot be sent yet, so
+     * that no later write overtakes it.
+     */
     private void retry(long now) {
         while (!waiting.isEmpty()) {
             WriteCall first = waiting.firstEntry().getValue();

@@ -65,7 +65,7 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void discoveryWithoutBootstrapExpectReportsWhatIsMissing() {
+    void nodeUsingDiscoveryWithoutAnExpectedVoterCountReportsWhyNoClusterForms() {
         cluster = Cluster.of(directory, 1).with("muster.discovery.file", "/nowhere/peers");
         Cluster.Member node = cluster.start(0);
         Await.until("it says so", () -> node.reason().contains("MUSTER-1506 no node"));

@@ -100,7 +100,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void laterNodeJoinsTheExistingCluster() {
+    void nodeAddedToDnsAfterBootstrapJoinsTheExistingCluster() {
         cluster = Cluster.of(directory, 4).byName(this::resolve).with("muster.bootstrap.expect", "3");
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         cluster.startFirst(3);
@@ -154,7 +154,7 @@ class DnsBootstrapTest extends WithCluster {
 
     /** Peer lists and DNS may still contain the addresses of former nodes. */
     @Test
-    void staleAddressDelaysBootstrapOnlyBriefly() {
+    void clusterFormsEvenIfDnsAlsoListsAnAddressThatNeverAnswers() {
         cluster = Cluster.of(directory, 3).byName(this::resolve);
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.77");
         cluster.startFirst(3);

@@ -23,7 +23,7 @@ class FormationTest extends WithCluster {
     private static final int ORDERS = 20;
 
     @Test
-    void everyOrderOfStartsFormsOneCluster() {
+    void nodesFormASingleClusterRegardlessOfTheOrderInWhichTheyStart() {
         for (int seed = 0; seed < ORDERS; seed++) {
             Random random = new Random(seed);
             cluster = Cluster.of(directory.resolve("order" + seed), 3).bare();

@@ -36,7 +36,7 @@ class JoiningTest extends WithCluster {
     }
 
     @Test
-    void aNodeJoinsByTheAddressOfAnyMemberAndVotesOnceItHoldsTheLog() {
+    void nodeThatJoinsThroughAMembersAddressCatchesUpAndBecomesAVoter() {
         startThree(4);
         Cluster.Member fourth = cluster.start(3);
         awaitRole("n4", Member.Role.VOTER);
@@ -87,7 +87,7 @@ class JoiningTest extends WithCluster {
 
     /** The log has the old addresses, and the configuration has the new ones. */
     @Test
-    void allAddressesMayChangeBetweenTwoStarts() {
+    void clusterAcceptsWritesAfterEveryNodeRestartsAtANewAddress() {
         startThree(3);
         cluster.converge();
         for (int i = 0; i < 3; i++) {

@@ -37,7 +37,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void waitsForLeaderAndMemberChangesCompleteWhenTheLeaderDiesAndRestarts() throws Exception {
+    void conditionFuturesReportTheLeadersCrashItsSuccessorAndItsReturn() throws Exception {
         Cluster.Member first = cluster.start(0);
         CompletableFuture<String> elected = when(first).leaderElected();
         assertTrue(soon(when(first).offline()).startsWith("MUSTER-"));
@@ -70,7 +70,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void memberCountConditionsFollowAMemberThatLeavesAndReturns() throws Exception {
+    void waitsForAMemberCountCompleteWhenAMemberCrashesAndWhenItRestarts() throws Exception {
         Cluster.Member first = cluster.start(0);
         Conditions.Count voters = when(first).members(Member::voter);
         CompletableFuture<List<Member>> all = voters.atLeast(3);
@@ -91,7 +91,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void waitForMembersWithALabelSeesLabelsThatChangeAtARestart() throws Exception {
+    void waitForALabelledMemberCompletesWhenAMemberRestartsWithThatLabel() throws Exception {
         cluster.with("muster.node.labels", "zone-a,disk=ssd");
         Cluster.Member first = cluster.start(0);
         cluster.with("muster.node.labels", "zone-b");
@@ -117,7 +117,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void appliedAndCommittedConditionsCompleteOnEveryNode() throws Exception {
+    void followersCanWaitForALogIndexToBeCommittedOrApplied() throws Exception {
         cluster.startFirst(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");

@@ -148,7 +148,7 @@ class GroupReadsTest {
 
     @Test
     @Tag("RD6")
-    void sessionReadNeedsOneQuorumConfirmationAfterStartup() {
+    void onlyTheFirstSessionReadAfterStartupContactsAQuorum() {
         apply(7);
         before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied));
@@ -177,7 +177,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void boundedReadAsksTheQuorumOnlyIfTheLastConfirmationIsTooOld() {
+    void boundedStalenessReadContactsAQuorumOnlyIfTheLastContactIsTooOld() {
         ReadOptions options = ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT);
         before.add(() -> readLeases.caughtUpAsOf(groupContext.now));
         read(options);
@@ -239,7 +239,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void waitingForAnIndexEndsWhenItIsApplied() {
+    void waitForALogIndexCompletesOnceTheIndexIsAppliedOrFailsOnTimeout() {
         before.add(() -> apply(4));
         var there = reads.whenApplied(4, TIMEOUT);
         groupContext.meanwhile.run();

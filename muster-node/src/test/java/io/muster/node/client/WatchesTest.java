@@ -84,7 +84,7 @@ class WatchesTest {
     }
 
     @Test
-    void waitForLeadershipCompletesOnElectionAndANewWaitCompletesOnTheNextOne() {
+    void eachWaitForLeadershipCompletesWhenThisNodeIsNextElected() {
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> ready = watches.online();
         watches.evaluate();
@@ -106,7 +106,7 @@ class WatchesTest {
     }
 
     @Test
-    void leaderChangedIgnoresReelectionOfTheSameNode() {
+    void waitForALeaderChangeStaysPendingIfTheSameNodeIsReelected() {
         view.leader = "n2";
         CompletableFuture<String> changed = watches.leaderChanged();
         view.leader = null;
@@ -120,7 +120,7 @@ class WatchesTest {
     }
 
     @Test
-    void indexConditionCompletesWhenTheIndexIsExceeded() {
+    void waitForAnAppliedIndexCompletesEvenIfTheNodeJumpsPastThatIndex() {
         CompletableFuture<Long> tenth = watches.applied().reaches(10);
         CompletableFuture<Long> committed = watches.committed().reaches(1);
         view.applied = 9;
@@ -169,7 +169,7 @@ class WatchesTest {
     }
 
     @Test
-    void throwingPredicateFailsOnlyItsOwnFuture() {
+    void exceptionFromAMemberPredicateFailsOnlyTheWaitsThatUseThatPredicate() {
         IllegalStateException thrown = new IllegalStateException("a bug of the caller");
         Conditions.Count faulty = watches.members(member -> {
             throw thrown;
@@ -188,7 +188,7 @@ class WatchesTest {
     }
 
     @Test
-    void blockingPredicateDelaysNoOtherCondition() throws InterruptedException {
+    void blockingMemberPredicateDoesNotDelayWaitsForOtherConditions() throws InterruptedException {
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         AtomicInteger calls = new AtomicInteger();
@@ -243,7 +243,7 @@ class WatchesTest {
     }
 
     @Test
-    void closeCompletesAllOpenWatches() {
+    void closeCompletesWaitsForGoingOfflineAndFailsOtherWaits() {
         view.reason = null;
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> offline = watches.offline();
@@ -258,7 +258,7 @@ class WatchesTest {
     }
 
     @Test
-    void awaitLeaderReportsWhyItFailed() {
+    void awaitLeaderThrowsNoQuorumOnTimeoutAndNotReadyAfterShutdown() {
         NoQuorumException none =
                 assertThrows(NoQuorumException.class, () -> watches.awaitLeader(Duration.ofMillis(20)));
         assertTrue(String.valueOf(none.getMessage()).contains("nobody leads"), none::getMessage);

@@ -153,7 +153,7 @@ class DivergenceTest {
     }
 
     @Test
-    void leaderWhoseStateDivergesWithoutAffectingCommandResultsIsRepairedUnderLoad() {
+    void leaderWithADivergedStateButCorrectResultsIsRepairedWhileWritesContinue() {
         startAll();
         add("a");
         converged();
@@ -174,7 +174,7 @@ class DivergenceTest {
     }
 
     @Test
-    void divergenceWithoutAMajorityIsOnlyReported() {
+    void divergenceIsReportedButNotRepairedIfNoMajorityOfReplicasAgrees() {
         startAll();
         machines[1].bias = 1;
         machines[2].bias = 2;

@@ -59,7 +59,7 @@ class QuarantineTest {
     }
 
     @Test
-    void hashesFromAnotherReleaseAndMalformedMessagesAreIgnored() {
+    void divergenceDetectorIgnoresMalformedMessagesAndHashesFromOtherReleases() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
         detector.onMessage(N2, report(7));
         detector.onMessage(N3, report(7));

@@ -110,7 +110,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void oneCallCreatesAGroupOnAllNodesAndAnotherOneDeletesIt() {
+    void creatingOrDeletingAGroupOnOneNodeTakesEffectOnAllNodes() {
         start(3, 3);
         List<ClusterEvent> events = new CopyOnWriteArrayList<>();
         cluster.get(0).node().listen(events::add);
@@ -149,7 +149,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Otherwise the old group's token would block the client's reads forever. */
     @Test
-    void sessionOfADeletedGroupCanReadTheRecreatedGroup() {
+    void clientSessionStillWorksAfterItsGroupIsDeletedAndRecreated() {
         start(1, 1);
         ClientSession client = ClientSession.begin();
         Group old = create(0).in(client);
@@ -267,7 +267,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** The name is reused before this node has created the first group's state machine. */
     @Test
-    void groupDeletedBeforeItStartsIsStillCleanedUp() {
+    void nodeErasesTheLogOfAGroupThatWasDeletedWhileStillStarting() {
         cluster = Cluster.of(directory, 3);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         cluster.start(0);
@@ -315,7 +315,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void nodeAppendsItsStopOfADeletedGroupToTheRaftLogBeforeErasingTheData() {
+    void nodeRecordsInTheRaftLogThatItStoppedADeletedGroupBeforeErasingTheGroup() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();
@@ -394,7 +394,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** The node may have lost votes that it cast in those groups. */
     @Test
-    void wipedNodeIsReadmittedToCreatedGroups() {
+    void wipedNodeBecomesAVoterAgainInAGroupCreatedAtRunTime() {
         start(3, 3);
         Group group = create(0);
         assertEquals(5, add(group, 5));

@@ -131,7 +131,7 @@ class GroupCatalogTest {
 
     /** One of two voters is permanently lost, and cannot form a quorum alone. */
     @Test
-    void deletionCompletesWhenTheRemainingVotersCannotFormAQuorum() {
+    void groupDeletionCompletesOnceTooFewVotersStillRunTheGroupToFormAQuorum() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 3, 1, 3);
@@ -164,7 +164,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void deletingAGroupThatHasLostItsQuorumCompletesOnceAllCurrentNodesConfirm() {
+    void groupWithoutAQuorumIsDeletedOnceAllClusterVotersHaveStoppedIt() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 7, 8);
         order(new Delete(NAME, id));
@@ -187,7 +187,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void catalogIsRestoredFromASnapshot() throws Exception {
+    void listOfCreatedGroupsSurvivesSavingAndLoadingASnapshot() throws Exception {
         int id = create("a").id();
         order(new Delete(NAME, id));
         left(id, 1);

@@ -68,7 +68,7 @@ class TwoGroupsTest extends WithCluster {
     }
 
     @Test
-    void joinAndRemovalApplyToBothGroups() {
+    void addingOrRemovingANodeChangesTheVotersOfEveryGroup() {
         cluster.start(3);
         awaitVoters(3, "n1", "n2", "n3", "n4");
         cluster.get(3).node().administration().remove("n1", Cluster.TIMEOUT);
@@ -79,7 +79,7 @@ class TwoGroupsTest extends WithCluster {
 
     /** The quarantine ends only when no group relies on the old directory. */
     @Test
-    void wipedNodeIsReadmittedToBothGroups() {
+    void wipedNodeBecomesAVoterAgainInEveryGroup() {
         int wiped = 0;
         cluster.stop(wiped);
         Directories.wipe(cluster.data(wiped));

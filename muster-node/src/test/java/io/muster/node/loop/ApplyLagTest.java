@@ -11,7 +11,7 @@ class ApplyLagTest {
     private final ApplyLag lag = new ApplyLag();
 
     @Test
-    void stateIsCaughtUpOnceItAppliesTheFirstKnownCommitIndex() {
+    void nodeCountsAsCaughtUpOnceItAppliesTheFirstCommitIndexHeardFromTheLeader() {
         assertEquals(new Seen(0, 0, false), lag.update(0, 0, true, 9), "without a log every term is the present one");
         assertEquals(new Seen(0, 0, false), lag.update(5, 0, true, 10), "no leader has said anything");
         assertEquals(new Seen(11, 20, false), lag.update(5, 20, true, 11));
@@ -36,7 +36,7 @@ class ApplyLagTest {
     }
 
     @Test
-    void newTermDoesNotResetTheLag() {
+    void newTermDoesNotResetHowLongTheNodeHasBeenBehindTheCommitIndex() {
         lag.update(5, 20, true, 10);
         assertEquals(10, lag.update(5, 0, false, 500).since());
         assertEquals(10, lag.update(6, 21, false, 600).since());

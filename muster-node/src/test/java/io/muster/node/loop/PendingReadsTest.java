@@ -119,7 +119,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void aReadThatIsNotConfirmedInTimeSaysWhatItWaitedFor() {
+    void timedOutReadReportsThatNoQuorumConfirmedIt() {
         gate.leaderIs(2, 0);
         ReadCall call = arrive();
         gate.sendRequests(0);
@@ -130,7 +130,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void readThatTimesOutWaitingForAnEntryToBeAppliedReportsItsIndex() {
+    void timedOutReadReportsTheUnappliedLogIndexThatItWaitedFor() {
         gate.leaderIs(2, 0);
         ReadCall call = arrive();
         gate.sendRequests(0);
@@ -202,7 +202,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void sessionReadAsksTheQuorumOnlyForAnIndexNotKnownToBeCommitted() {
+    void sessionReadSendsAReadIndexRequestOnlyIfItsTokenIsAheadOfTheCommitIndex() {
         ReadCall there = arrive(ReadCall.Need.SEEN, APPLIED);
         ReadCall underway = arrive(ReadCall.Need.SEEN, COMMITTED);
         gate.sendRequests(0);

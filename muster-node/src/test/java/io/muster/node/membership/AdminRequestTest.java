@@ -62,7 +62,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void changeMustLeaveAVoterThatMayLead() {
+    void membershipChangeIsRefusedIfNoRemainingVoterIsAllowedToLead() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
         IllegalArgumentException refused = assertThrows(
                 IllegalArgumentException.class,
@@ -100,7 +100,7 @@ class AdminRequestTest {
     }
 
     @Test
-    void computesTheChangesThatReachATargetMembership() {
+    void requestBuiltFromATargetMembershipContainsOnlyTheMissingChanges() {
         assertEquals(List.of(), towards(WITH_LEARNER, WITH_LEARNER));
         assertEquals(List.of(MemberChange.add("n4", "h4:4")), towards(THREE, WITH_LEARNER));
         assertEquals(List.of(MemberChange.remove("n4")), towards(WITH_LEARNER, THREE));

@@ -52,7 +52,7 @@ class AutopilotTest extends AdmissionFixture {
     }
 
     @Test
-    void voterIsNotDemotedForADirectoryMismatchInAHandshakeOlderThanTheConfiguration() {
+    void leaderDoesNotDemoteAVoterForDataLossBasedOnAnOutdatedHandshake() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         MemberInfo other = MemberInfo.of("n2").withData(7);

@@ -78,7 +78,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void memberThatReturnsInTimeIsKept() {
+    void memberThatReconnectsBeforeTheCleanupTimeoutIsNotRemoved() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(5)));
         away.clear();
@@ -89,7 +89,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void newTermResetsTheDisconnectionTimers() {
+    void timeoutForRemovingADisconnectedMemberRestartsInANewTerm() {
         away.add("n3");
         assertEquals(List.of(), after(0, 1, voters(5)));
         assertEquals(List.of(), after(10 * MINUTE, 3, voters(5)));

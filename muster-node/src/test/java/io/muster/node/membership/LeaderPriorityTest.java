@@ -82,13 +82,13 @@ class LeaderPriorityTest {
     }
 
     @Test
-    void equalOrLowerPriorityCausesNoTransfer() {
+    void leaderDoesNotTransferLeadershipToAVoterOfEqualOrLowerPriority() {
         eager.putAll(Map.of(N2, 2 + 5, N3, 1));
         assertEquals(Map.entry(0L, 100L), first(of("normal", "5"), leading(1, 9_000, 9_000), 100));
     }
 
     @Test
-    void leaderConfiguredAsReluctantChoosesASuccessorWithNormalPreference() {
+    void leaderThatPrefersNotToLeadChoosesAWillingVoterAsItsSuccessor() {
         eager.putAll(Map.of(N2, 1, N3, 2));
         assertEquals(Map.entry(N3, 4L), first(of("reluctant", "0"), leading(1, 9_000, 9_000), 20));
     }

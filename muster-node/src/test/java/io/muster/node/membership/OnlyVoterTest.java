@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class OnlyVoterTest extends AdmissionFixture {
     /** Otherwise it would lead a second cluster, because it knows no peer that could reject it. */
     @Test
-    void wipedFirstNodeLearnsOfItsDataLossFromNodesThatJoinedLater() {
+    void wipedBootstrapNodeDetectsItsDataLossFromTheHandshakeOfAnotherMember() {
         Hello member = n2(5, 3, 100, Admission.NOTHING, 4);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         try (LogLines log = new LogLines()) {

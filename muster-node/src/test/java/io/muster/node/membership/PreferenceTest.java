@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 class PreferenceTest extends WithCluster {
     @Test
-    void anObserverVotesAndNeverLeads() {
+    void nodeWithTheObserverLeadershipPreferenceVotesButNeverLeads() {
         cluster = Cluster.of(directory, 3).with("muster.leadership.preference", "observer");
         cluster.start(0);
         cluster.start(1);
@@ -39,7 +39,7 @@ class PreferenceTest extends WithCluster {
     }
 
     @Test
-    void theNodeWithTheHighestPriorityLeadsSoonerOrLater() {
+    void nodeWithTheHighestLeadershipPriorityEventuallyBecomesLeader() {
         cluster = Cluster.of(directory, 3);
         cluster.start(0);
         cluster.start(1);
@@ -52,7 +52,7 @@ class PreferenceTest extends WithCluster {
     }
 
     @Test
-    void readinessReportsThatNoNodeMayLead() {
+    void nodesReportWhyTheyAreNotReadyIfAllAreConfiguredNeverToLead() {
         cluster = Cluster.of(directory, 3).with("muster.leadership.preference", "observer");
         cluster.startFirst(3);
         Await.until("it is noticed", () -> cluster.running().stream()

@@ -61,7 +61,7 @@ class WitnessTest extends WithCluster {
     }
 
     @Test
-    void witnessVotesAndIsReadyWithoutState() {
+    void witnessVotesAndReportsReadyAlthoughItHoldsNoApplicationState() {
         start();
         Cluster.Member witness = cluster.get(2);
         assertEquals(1, cluster.leader().write("one"));
@@ -91,7 +91,7 @@ class WitnessTest extends WithCluster {
     }
 
     @Test
-    void entryHeldOnlyByTheFailedLeaderAndTheWitnessSurvives() {
+    void writesStoredOnlyOnTheLeaderAndTheWitnessSurviveTheLeadersCrash() {
         start();
         Cluster.Member leader = cluster.leader();
         leader.write("one");

@@ -61,7 +61,7 @@ class AddressBookTest {
     }
 
     @Test
-    void addressesAreReturnedOnlyAfterAChange() {
+    void takeChangedReturnsThePeerAddressesOnlyIfTheyChangedSinceTheLastCall() {
         assertEquals(Set.of(PeerAddress.of("n1", "h1", 1), PeerAddress.of("n2", "h2", 2), bare("h3")), changed());
         assertNull(book.takeChanged(now));
         book.identified(bare("h3"), hello("n3"));
@@ -107,7 +107,7 @@ class AddressBookTest {
     }
 
     @Test
-    void newMemberUsesItsLoggedAddressAndRemovedMemberGetsAGracePeriod() {
+    void addressOfAnAddedMemberIsListedUntilAGracePeriodAfterItsRemoval() {
         Membership three = InitialVoters.of(List.of("n1", "n2", "n3")).membership();
         Membership four = three.with(List.of(new Membership.Change(
                 NodeKey.of("n4"),

@@ -24,7 +24,7 @@ class AdmissionDecisionTest {
         "6, 1, 31, NOTHING, 6, RECORD",
         "6, 1, 31, AGAIN, 6, RECORD",
     })
-    void peerIsAcceptedOrRejectedByComparingItsHandshakeWithTheStoredRecordAndTheLog(
+    void peerAdmissionDependsOnWhetherThePeerStillHasItsRecordedDataDirectory(
             long data,
             long starts,
             long process,

@@ -57,7 +57,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void aClockFarAheadOfThePeersGetsCappedEntryTimestampsAndOneWarning() {
+    void nodeWhoseClockIsFarAheadOfItsPeersCapsEntryTimestampsAndWarnsOnce() {
         error = YEAR;
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
@@ -99,7 +99,7 @@ class ClockGuardTest {
     }
 
     @Test
-    void clocksOfLearnersAndOlderReleasesAreNeitherQueriedNorUsedToCapTimestamps() {
+    void clockGuardIgnoresNonVotersAndPeersThatReportNoTime() {
         ClockGuard guard = guard(2L, 3L);
         guard.note(2, now());
         guard.note(2, 0);

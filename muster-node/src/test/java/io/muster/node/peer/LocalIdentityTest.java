@@ -16,14 +16,14 @@ class LocalIdentityTest extends AdmissionFixture {
     }
 
     @Test
-    void aNodeStopsVotingIfAPeerAndItsOwnLogBothShowThatItsDataWasReplaced() {
+    void nodeStopsVotingIfItsLogConfirmsAPeersReportThatTheNodeLostData() {
         status = status(naming("n1", 7), 110, 0);
         admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
-    void aNodeStopsVotingIfAPeerReportsThatItsDataWasRolledBack() {
+    void nodeStopsVotingWhenToldByAPeerThatItRunsOnAnOldDiskCopy() {
         status = status(naming("n1", 1), 110, 0);
         admission.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());

@@ -15,7 +15,7 @@ class MemberInfoTest {
     private static final MemberInfo FULL = new MemberInfo("n4", "[2001:db8::1]:9993", -7, true);
 
     @Test
-    void knownFieldsRoundTripAndUnknownFieldsAreOmitted() {
+    void memberInfoRoundTripsAndItsEncodingOmitsUnsetFields() {
         assertEquals(FULL, MemberInfo.decode(FULL.encode().toArray()));
         assertEquals(
                 MemberInfo.of("n1"),
@@ -24,13 +24,13 @@ class MemberInfoTest {
     }
 
     @Test
-    void largestMemberInfoFitsIntoAConfiguration() {
+    void memberInfoWithTheLongestIdAndAddressStaysWithinTheEncodedSizeLimit() {
         MemberInfo longest = new MemberInfo("x".repeat(128), "h".repeat(253) + ":65535", Long.MIN_VALUE, true);
         assertTrue(longest.encode().size() <= Membership.ABOUT_MAX);
     }
 
     @Test
-    void unknownKeysAreSkipped() {
+    void decodingMemberInfoSkipsUnknownFields() {
         Packer later = new Packer();
         later.map(2);
         later.string("zone");
@@ -44,7 +44,7 @@ class MemberInfoTest {
     }
 
     @Test
-    void truncatedInfoIsRefusedAndAMemberWithoutInfoIsNamedByItsNumericKey() {
+    void truncatedMemberInfoFailsToDecodeAndEmptyInfoYieldsTheHexKeyAsId() {
         byte[] bytes = FULL.encode().toArray();
         assertThrows(MalformedValueException.class, () -> MemberInfo.decode(Arrays.copyOf(bytes, bytes.length - 1)));
         Membership.Member unknown = new Membership.Member(255, Membership.Standing.VOTER, false, Payload.EMPTY);

@@ -39,7 +39,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void allFieldsRoundTrip() {
+    void nodeMetadataIsReadBackUnchangedFromItsFile() {
         NodeMetadata full = new NodeMetadata(
                 -3,
                 7,
@@ -100,7 +100,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void fileWhoseCreationWasInterruptedSurvivesAPowerLoss() {
+    void metadataWrittenAfterAnInterruptedFileCreationSurvivesAPowerLoss() {
         CrashDevice disk = new CrashDevice();
         disk.failAt(CrashDevice.Op.FORCE_DIRECTORY);
         assertThrows(LogFailedException.class, () -> NodeMetadataFile.open(disk, FRESH));
@@ -111,7 +111,7 @@ class NodeMetadataFileTest {
     }
 
     @Test
-    void metadataReadAtStartupSurvivesAPowerLoss() {
+    void openingTheFileMakesPreviouslyUnsyncedMetadataSurviveAPowerLoss() {
         CrashDevice disk = new CrashDevice();
         NodeMetadataFile first = NodeMetadataFile.open(disk, FRESH);
         disk.forgetOnFailedForce(true);

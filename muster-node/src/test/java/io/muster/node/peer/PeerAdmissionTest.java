@@ -112,7 +112,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
-    void readmittedMembersVoteIsIgnoredUntilItsReadmissionIsInTheLocalLog() {
+    void voteOfAWipedPeerIsIgnoredUntilTheLocalLogShowsItsReadmission() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
         IdentityFence group = fence(1);
@@ -190,7 +190,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Automatic repair uses this count to find out whether a majority runs. */
     @Test
-    void nodeTellsAProbingPeerTheNumberOfVotersOnlyIfItIsAVoterItself() {
+    void onlyAVoterAnswersAProbeWithTheNumberOfVoters() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
         assertEquals(3, admission.info(0, asks).voters());
         assertEquals(0, admission.info(0, n2(5, 1, 100, Admission.NOTHING)).voters(), "that one has not asked");
@@ -303,7 +303,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: an old join request undoes a removal shortly after the join. */
     @Test
-    void fulfilledJoinRequestIsDropped() {
+    void joinRequestIsDroppedOnceACommittedConfigurationListsTheNode() {
         status = status(Membership.ofVoters(N1), 1, 1);
         admission.asked(n2(5, 1, 100, Admission.VOTER));
         admission.tick(1);
@@ -318,7 +318,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** A rejected directory also counts as a request, which must not undo a later removal. */
     @Test
-    void removalDropsThePendingJoinRequest() {
+    void removingAMemberDropsThatMembersPendingJoinRequest() {
         assertNull(answer(5, 1, 100));
         admission.asked(n2(6, 1, 101, Admission.VOTER));
         assertEquals(1, admission.claims().all().size());
@@ -355,14 +355,14 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void anInitialVoterStopsVotingIfAMemberOfAnyGroupReportsItsDataLoss() {
+    void initialVoterStopsVotingWhenToldByAMemberOfAnyGroupThatItHasLostData() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
     }
 
     @Test
-    void joiningNodeTreatsAPeerListedOnlyInAnInitialConfigurationAsRemoved() {
+    void joiningNodeIgnoresBootstrapConfigurationsWhenDecidingWhetherAPeerHasLeft() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
@@ -374,7 +374,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** A backup may be older than all members that are left. */
     @Test
-    void aNodeStopsVotingEvenIfANonMemberReportsThatItsDataWasRolledBack() {
+    void nodeStopsVotingWhenToldItRunsOnAnOldDiskCopyEvenByANonMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
         long before = metadata.now().data();
         admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);

@@ -103,7 +103,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void aFailedSnapshotDownloadResumesFromAnotherFollowerAtAnyChunk() {
+    void interruptedSnapshotDownloadContinuesFromAnotherFollowerWhereItStopped() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 150, BYTES);
         Snapshots.take(third.store, 1, 150, BYTES);
@@ -178,7 +178,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** Occasional chunks avoid the timeout, but the download would take too long. */
     @Test
-    void slowFollowerIsReplacedByTheNextSource() {
+    void snapshotDownloadSwitchesToTheLeaderIfTheSendingFollowerIsTooSlow() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         long[] next = {now};
@@ -197,7 +197,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void throttlingDoesNotMakeAFollowerCountAsSlow() {
+    void rateLimitedDownloadDoesNotAbandonItsSourceFollowerAsTooSlow() {
         Snapshots.take(leader.store, 1, 100, 1000);
         Snapshots.take(other.store, 1, 100, 1000);
         Pace rare = new Pace(Snapshots.CHUNK, 4, 10, 5_000 * MILLI);
@@ -232,7 +232,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** Guards against: the snapshot thread spins. */
     @Test
-    void deletingAGroupEndsTheSearchForItsSnapshot() {
+    void deletingAGroupCancelsTheSearchForAPeerToDownloadItsSnapshotFrom() {
         Snapshots.take(other.store, 1, 200, BYTES);
         Snapshots.take(leader.store, 2, 100, 500);
         follower.offer(leader, 1, mark, other);

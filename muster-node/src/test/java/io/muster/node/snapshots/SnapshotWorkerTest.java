@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SnapshotWorkerTest extends SnapshotWorkers {
     @Test
-    void aSnapshotGetsFromOneDiskToAnother() {
+    void followerDownloadsTheLeadersSnapshotAndReportsCompletionOnce() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         run(100);
@@ -41,7 +41,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void interruptedTransferResumesAtAnyChunk() {
+    void snapshotDownloadResumesWhereItStoppedAfterEitherNodeRestarts() {
         for (int pieces = 0; pieces <= 20; pieces++) {
             for (SnapshotWorkerNode restarting : List.of(leader, follower)) {
                 follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
@@ -69,7 +69,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void transferSurvivesTheLossOfAnyMessage() {
+    void snapshotDownloadCompletesWhicheverSingleMessageIsLost() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         for (int lost = 0; lost < 42; lost++) {
             follower.disk.list("snap").forEach(name -> follower.disk.lose("snap/" + name));
@@ -102,7 +102,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
 
     /** Another leader has supplied the missing entries, and the node has then taken its own snapshot. */
     @Test
-    void newerLocalSnapshotCancelsTheFetch() {
+    void takingANewerSnapshotLocallyCancelsTheRunningSnapshotDownload() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         run(8);
@@ -250,7 +250,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void transientReadFailureKeepsThePartialDownload() {
+    void downloadKeepsItsProgressWhileTheSenderIsBrieflyUnableToReadTheSnapshot() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         follower.offer(leader, 1, mark);
         loses = sent -> carried >= 10 * Snapshots.CHUNK;

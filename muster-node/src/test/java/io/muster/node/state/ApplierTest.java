@@ -107,7 +107,7 @@ class ApplierTest {
     }
 
     @Test
-    void snapshotRequestFailsIfLaterEntriesAreAlreadyApplied() {
+    void snapshotRequestForAnIndexBelowTheAppliedIndexFails() {
         Capture capture = capture();
         apply(1, 5);
         applier.doWork(0);
@@ -117,7 +117,7 @@ class ApplierTest {
     }
 
     @Test
-    void snapshotRequestFailsIfItsIndexIsReachedByInstallingTheLeadersSnapshot() throws IOException {
+    void installingTheLeadersSnapshotFailsAPendingRequestToSnapshotAtThatIndex() throws IOException {
         Capture capture = capture();
         capture.at(10);
         applier.tasks().offer(new ApplyTask.Restore(1, state, snapshot(10)));
@@ -135,7 +135,7 @@ class ApplierTest {
 
     /** Guards against: a slow applier fails on the replaced snapshot and halts the node. */
     @Test
-    void restoreUsesTheNewerSnapshotThatReplacedTheRequestedOne() throws IOException {
+    void applierLoadsANewerSnapshotIfTheRequestedOneHasBeenDeleted() throws IOException {
         SnapshotMark first = snapshot(10);
         applier.tasks().offer(new ApplyTask.Restore(1, state, first));
         apply(11, 15);
@@ -154,7 +154,7 @@ class ApplierTest {
     }
 
     @Test
-    void aSnapshotOfANewerBuildHaltsTheApplierWithTheReason() throws IOException {
+    void applierHaltsAndReportsWhyIfTheStateMachineCannotLoadASnapshot() throws IOException {
         GroupStateMachine old = new GroupStateMachine("g", new Journal() {
             @Override
             public void load(InputStream in) {
@@ -188,7 +188,7 @@ class ApplierTest {
 
     /** On a witness, the snapshot thread stores headers without waiting for the applier. */
     @Test
-    void witnessSkipsEntriesThatANewerSnapshotCovers() throws IOException {
+    void witnessSkipsQueuedEntriesThatItsRestoredSnapshotAlreadyIncludes() throws IOException {
         GroupStateMachine witness = new WitnessState("g");
         SnapshotMark first = snapshot(10);
         applier.tasks().offer(new ApplyTask.Restore(1, witness, first));

@@ -94,7 +94,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void digestMatchesItsIndexAndReadsSeeWholeCommands() {
+    void concurrentReaderNeverSeesAHalfAppliedCommandOrAHashWithTheWrongIndex() {
         Race.over(Scene::new).with(Scene::apply).with(Scene::read).holds(10_000, scene -> {
             assertEquals(LOG.size(), scene.state.digest().index());
             assertEquals(LOG.size(), scene.state.applied());
@@ -102,7 +102,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void digestReadDuringTheFirstCommandIsThatOfTheEmptyState() {
+    void stateHashRequestedWhileTheFirstCommandRunsIsTheHashOfTheEmptyState() {
         AtomicReference<GroupStateMachine> state = new AtomicReference<>();
         List<GroupStateMachine.Digest> seen = new CopyOnWriteArrayList<>();
         CommandHandler busy = (command, context) -> {
@@ -157,7 +157,7 @@ class PublishedStateRaceTest {
     }
 
     @Test
-    void aNodeThatHasStoppedStaysStopped() {
+    void concurrentStartOrFailureDoesNotOverwriteTheStoppedPhaseOfANode() {
         Race.over(NodeHealth::new)
                 .with(NodeHealth::running)
                 .with(health -> health.fail(NodeHealth.Part.LOG, new IllegalStateException("planted")))

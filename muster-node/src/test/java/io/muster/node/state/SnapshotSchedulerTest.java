@@ -90,7 +90,7 @@ class SnapshotSchedulerTest {
 
     /** The applier may run no check during a snapshot, because it is idle or writes the state itself. */
     @Test
-    void nextSnapshotWaitsAsLongAsTheLastOneTook() {
+    void pauseAfterASnapshotLastsAsLongAsThatSnapshotTookToWrite() {
         write(1_000);
         now = 50;
         ((SnapshotTask.Finish) tasks().getFirst()).progress.end();
@@ -118,7 +118,7 @@ class SnapshotSchedulerTest {
     }
 
     @Test
-    void largeStateIsSavedLessOften() {
+    void largerSnapshotRequiresMoreLogGrowthBeforeTheNextSnapshot() {
         write(1);
         logged += 4 * BYTES;
         scheduler.takeDueSnapshots(0);
@@ -136,7 +136,7 @@ class SnapshotSchedulerTest {
     }
 
     @Test
-    void largeShardTakesNoSnapshotUntilNewEntriesTotalHalfThePreviousSnapshotsSize() {
+    void largeShardDelaysItsSnapshotUntilTheLogGrowsByHalfTheLastSnapshotSize() {
         GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
         write(shard, 1_000);
         SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;

@@ -85,7 +85,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void recordedBackupInFormatVersionTwoIsReadable() throws IOException {
+    void checkedInBackupFileOfFormatVersionTwoIsStillReadable() throws IOException {
 
         assertArrayEquals(
                 CARD, read(Files.readAllBytes(Path.of("src/test/resources/backups/format-2.backup")), keys(KEY)));
@@ -114,7 +114,7 @@ class BackupFormatTest {
     }
 
     @Test
-    void theFirstKeyEncryptsAndAnyKeyDecrypts() throws IOException {
+    void backupIsEncryptedWithTheFirstKeyAndReadableWithAnyKeyFileContainingIt() throws IOException {
         BackupOptions options = new BackupOptions("", 0, keys(KEY + "\n" + OTHER));
         byte[] backup = write(options, CARD);
         assertFalse(Arrays.equals(backup, write(options, CARD)), "the salt is reused");

@@ -46,7 +46,7 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void aFollowerThatWasAwayForLongGetsASnapshotAndThenTheRest() {
+    void followerBehindTheCompactedLogCatchesUpFromASnapshotAndLaterEntries() {
         cluster = often(3);
         cluster.startFirst(3);
         write(1, 10);
@@ -87,7 +87,7 @@ class CompactionTest extends WithCluster {
     }
 
     @Test
-    void snapshotIsTakenAtTheByteThreshold() {
+    void snapshotIsTakenOnceTheLogHasGrownByTheConfiguredNumberOfBytes() {
         writeUntil("muster.snapshot.bytes", "64KiB", 16 << 10, 1);
         assertTrue(cluster.get(0).status().lastIndex() < 20, "after 64 KiB");
     }
@@ -101,7 +101,7 @@ class CompactionTest extends WithCluster {
 
     /** Guards against: an idle group rounds the snapshot interval up to a minute. */
     @Test
-    void aSnapshotIsTakenAfterSomeTimeIfAnythingHasChanged() {
+    void singleWriteCausesASnapshotOnceTheSnapshotIntervalHasPassed() {
         cluster = Cluster.of(directory, 1).with("muster.snapshot.interval", "1s");
         cluster.start(0);
         cluster.leader().write("the only one");
@@ -134,7 +134,7 @@ class CompactionTest extends WithCluster {
 
     /** The new group takes its members from the other groups, whose configurations are only in snapshots. */
     @Test
-    void newStaticGroupStartsAfterTheLogWasCompacted() {
+    void groupFirstDeclaredAtARestartElectsALeaderEvenIfTheSharedLogIsCompacted() {
         cluster = often(1);
         cluster.start(0);
         write(1, 100);

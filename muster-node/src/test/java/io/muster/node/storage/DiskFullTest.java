@@ -221,7 +221,7 @@ class DiskFullTest extends WithCluster {
      * node leads until space is freed.
      */
     @Test
-    void writeBurstOnFullDisksReportsTheCauseAndLosesNothing() {
+    void fullDisksRefuseConcurrentWritersWithoutLosingAcknowledgedWrites() {
         start();
         Cluster.Member node = cluster.leader();
         disks.values().forEach(disk -> disk.full = true);

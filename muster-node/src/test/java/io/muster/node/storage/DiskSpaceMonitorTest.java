@@ -43,7 +43,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void warningStartsBelowTheWatermarkAndClearsWithHysteresis() {
+    void lowDiskWarningStartsBelowTheThresholdAndClearsOnlyOnePercentAboveIt() {
         check(50);
         assertNull(health.warning(), "at the mark");
         check(49);

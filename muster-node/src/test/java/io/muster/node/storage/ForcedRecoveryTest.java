@@ -76,7 +76,7 @@ public class ForcedRecoveryTest extends WithCluster {
     }
 
     @Test
-    void survivingNodeBecomesANewCluster() {
+    void forcedRecoveryTurnsTheOnlySurvivingNodeIntoANewCluster() {
         cluster = Cluster.started(directory, 3)
                 .with("muster.snapshot.entries", "10")
                 .with("muster.compaction.retain-entries", "2");

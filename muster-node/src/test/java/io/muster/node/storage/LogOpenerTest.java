@@ -74,7 +74,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void customLogIsUsedInsteadOfSegments() {
+    void nodeWithACustomLogStoreCreatesNoBuiltInLogFiles() {
         CustomLog custom = new CustomLog(new MemoryLog());
         NodeStorage storage = open(custom);
         assertEquals(1, custom.log.restored(1).terms().lastIndex(), "the first configuration");
@@ -96,7 +96,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void customLogWithoutAnIdentityFileIsRefused() {
+    void startFailsIfACustomLogHoldsDataButTheNodeIdentityFileIsMissing() {
         MemoryLog voted = new MemoryLog();
         voted.write(List.of(new Write.SaveHardState(1, 1, new HardState(3, 7, 0))));
         String message = refused(new CustomLog(voted));
@@ -105,7 +105,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void emptyCustomLogIsRefusedIfBuiltInSegmentsExist() {
+    void startWithAnEmptyCustomLogFailsIfTheDataDirectoryHoldsABuiltInLog() {
         open(Storage.STANDARD).close();
         String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("holds the segments of a log"), message);
@@ -144,7 +144,7 @@ class LogOpenerTest {
 
     /** The snapshot lists this node id as the only voter, but refers to an earlier data directory. */
     @Test
-    void rejoinedNodeWithoutALogAwaitsReadmissionEvenIfItsSnapshotListsItAsTheOnlyVoter() throws IOException {
+    void nodeThatLostItsLogAfterRejoiningMayNotVoteEvenAsItsSnapshotsOnlyVoter() throws IOException {
         NodeStorage before = open(new CustomLog(new MemoryLog()));
         Payload members = before.restored(1).configs().get(0).payload();
         before.metadata().write(before.metadata().metadata().renewed(8));
@@ -159,7 +159,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void startFailsWithTheLogsMessageIfACustomLogBelongsToAnotherNode() {
+    void startupFailureQuotesTheErrorOfACustomLogThatBelongsToAnotherNode() {
         String message = refused(new Storage() {
             @Override
             public Optional<LogStore> log(LogOwner owner, Path where) {
@@ -178,7 +178,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void verifyDeletesNothingOnACustomDevice() {
+    void verifyingADataDirectoryKeepsTemporaryFilesInACustomStorage() {
         FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
         open(storage).close();
         LogDevice files = new FileDevice(storage.path());

@@ -43,7 +43,7 @@ class LogWriterTest {
 
     /** Guards against: the log thread is reported as stuck under steady load. */
     @Test
-    void underConstantLoadTheWriterReportsEachBatchBeforeItWritesTheNext() {
+    void writerReportsEachBatchAsDurableEvenIfNewWritesKeepArriving() {
         BusyLog log = new BusyLog();
         Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
         LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {});

@@ -145,7 +145,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void damagedLogIsRepairedAutomaticallyOnlyOnce() {
+    void nodeRepairsADamagedLogOnceButRefusesToStartIfItIsDamagedAgain() {
         Path data = stoppedNode(true);
         flip(file(data, "log"), FIRST_BATCHES + 100);
         Map<String, Long> damaged = sums(data.resolve("log"));
@@ -238,7 +238,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void automaticRepairDoesNotWaitForAStoppedLearner() {
+    void nodeRepairsItsDamagedLogAtStartupEvenIfALearnerIsDown() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         for (int i = 0; i < 4; i++) {
             cluster.with("muster.role", i < 3 ? "voter" : "learner").start(i);
@@ -382,7 +382,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void lockedOrMissingDirectoryIsRefused() {
+    void verifyAndRepairRefuseADataDirectoryThatIsInUseOrMissing() {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         DataDirectory used = DataDirectory.at(cluster.data(0));

@@ -64,7 +64,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void joiningNodeGetsAVotingRestrictionForEveryShard() {
+    void joiningNodeIsBarredFromVotingInAShardUntilItIsAdmitted() {
         NodeMetadata joiner = NodeMetadata.fresh(1, true);
         assertEquals(ReplicaFloors.NONE, ReplicaFloors.read(device).floor(SHARD));
         ReplicaFloors.read(device).check(log, Set.of(SHARD), joiner, joiner);

@@ -64,7 +64,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void removedMembersAndMembersWithoutACommandListDoNotBlockANewCommandType() {
+    void commandSupportCheckIgnoresRemovedMembersAndThoseThatAnnounceNoCommands() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
@@ -75,7 +75,7 @@ class CommandCompatibilityTest {
 
     /** A peer with too many commands lists none, and may have some that this leader lacks. */
     @Test
-    void leaderRefusesACommandUnknownToItselfEvenIfAPeerListsNoCommands() {
+    void leaderRefusesACommandTypeItLacksEvenIfAPeersSupportedTypesAreUnknown() {
         node.meets(3, false);
         assertNull(refusal(2));
         assertLacks("n1", 5);
@@ -83,7 +83,7 @@ class CommandCompatibilityTest {
 
     /** Otherwise downgrading one member would disable the command for all others. */
     @Test
-    void commandTypeThatWasAlreadyAppliedIsAcceptedEvenIfAMemberLacksIt() {
+    void leaderAcceptsAPreviouslyAppliedCommandTypeEvenIfAMemberDoesNotSupportIt() {
         node.meets(3, false, 1);
         assertLacks("n3", 2);
         handler.applied(2);

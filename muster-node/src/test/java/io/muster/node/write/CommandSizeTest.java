@@ -79,7 +79,7 @@ class CommandSizeTest extends WithCluster {
     }
 
     @Test
-    void aHandMadeConfigurationWhoseCommandsDoNotFitIntoTheLogDoesNotStart() {
+    void nodeRefusesToStartIfTheMaximumCommandSizeExceedsTheLogSegmentSize() {
         MusterConfig good = Cluster.of(directory, 1).config(0);
         MusterConfig.Storage small = new MusterConfig.Storage(
                 good.storage().dataDirectory(), good.storage().fsync(), 32 << 10, 5, List.of());
@@ -112,7 +112,7 @@ class CommandSizeTest extends WithCluster {
     }
 
     @Test
-    void oversizedResultFailsAtOnceAndTheLeaderContinues() {
+    void forwardedWriteWithAnOversizedResultThrowsButLaterWritesSucceed() {
         cluster = Cluster.of(directory, 3)
                 .with("muster.limits.command-size", "8KiB")
                 .with("muster.limits.frame-size", "128KiB");

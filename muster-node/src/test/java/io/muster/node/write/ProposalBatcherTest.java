@@ -50,7 +50,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void proposalsOfOneIterationFormOneBatchWithTheLeadersTime() {
+    void proposalsAreFlushedAsOneBatchStampedWithTheLeadersClock() {
         byte[] first = envelope(1, 8);
         proposals.propose(new RemoteCall(7, 1), EntryKind.COMMAND, first);
         propose(2);
@@ -81,7 +81,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void fullBatchIsFlushedBeforeTheIterationEnds() {
+    void batchIsFlushedAutomaticallyWhenItReachesItsCountOrSizeLimit() {
         for (int i = 1; i <= 4096; i++) {
             propose(i);
         }
@@ -105,7 +105,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void aWaiterWhoseEntryWasOverwrittenIsToldThatItIsLost() {
+    void proposalIsReportedAsLostIfAnotherLeaderOverwritesItsEntry() {
         Waiter overwritten = propose(1);
         Waiter later = propose(2);
         proposals.flush(false, 0);

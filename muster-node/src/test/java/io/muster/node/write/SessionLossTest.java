@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionLossTest extends WithCluster {
     @Test
-    void writeWithAnUnusedCommandIdOfAnExpiredSessionIsAppliedOnce() {
+    void writeIsAppliedOnceEvenIfItsCommandIdCameFromAnExpiredSession() {
         cluster = Cluster.of(directory, 3).with("muster.session.timeout", "1s").with("muster.write.timeout", "900ms");
         cluster.startFirst(3);
         Cluster.Member leader = cluster.leader();

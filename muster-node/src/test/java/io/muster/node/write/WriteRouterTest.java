@@ -185,7 +185,7 @@ class WriteRouterTest {
 
     /** With three full disks the leadership rotates, but the caller must learn the real cause. */
     @Test
-    void writeRefusedForAFullDiskAndThenForALeaderChangeFailsWithDiskFull() {
+    void timedOutWriteReportsAFullDiskEvenIfItsLastRetryMetALeaderChange() {
         WriteRouter calls = forwarder(1);
         WriteCall call = call(1);
         calls.arrive(call, 0);
