@@ -36,7 +36,7 @@ final class Configurations {
         entries.forEach(this::appended);
     }
 
-    /** Returns the configuration in force. */
+    /** Returns the newest membership configuration, which is in force whether or not it is committed. */
     Membership latest() {
         return latest.membership;
     }
@@ -49,7 +49,7 @@ final class Configurations {
         return latest.entry;
     }
 
-    /** Returns the index of the configuration in force. */
+    /** Returns the log index of the newest membership configuration, committed or not. */
     long latestIndex() {
         return latestEntry().index();
     }
@@ -78,7 +78,10 @@ final class Configurations {
         }
     }
 
-    /** Drops the configurations at or after a truncated index. */
+    /**
+     * Drops the membership configurations at log index {@code from} and later, because those entries were truncated.
+     * The newest remaining configuration applies again.
+     */
     void truncated(long from) {
         while (latestIndex() >= from) {
             history.removeLast();

@@ -30,8 +30,8 @@ public sealed interface Effect
     record Send(Message message) implements Effect {}
 
     /**
-     * Applies entries that are committed and locally durable. The driver applies them in order and then reports
-     * {@link Input.Applied}.
+     * Asks the code that runs the replica to apply committed, locally durable entries to the state machine. That code
+     * applies them in order and then reports {@link Input.Applied}.
      *
      * @param entries consecutive entries; each index is delivered exactly once between two restarts
      */
@@ -83,7 +83,7 @@ public sealed interface Effect
     /**
      * Reports that a proposal was not appended and never will be.
      *
-     * @param token token of the proposal
+     * @param token the number that identifies the proposal
      * @param refusal the reason
      */
     record RefuseProposal(long token, Refusal refusal) implements Effect {}
@@ -140,8 +140,8 @@ public sealed interface Effect
     record Announce(Role role, long term, long leader) implements Effect {}
 
     /**
-     * Reports that an invariant is violated and the replica has stopped. The driver must discard all other effects of
-     * this step.
+     * Reports that an invariant is violated and the replica has stopped. The code that runs the replica must discard
+     * all other effects that the same input produced.
      *
      * @param reason the invariant and the conflicting values
      */

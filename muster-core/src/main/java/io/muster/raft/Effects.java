@@ -26,7 +26,9 @@ public final class Effects {
     private long issued;
     private long persisted;
 
-    /** Creates an empty buffer. */
+    /**
+     * Creates an empty buffer for the actions that a replica requests, such as sending messages and writing to storage.
+     */
     public Effects() {}
 
     /** Removes and returns the effects added since the last call, in order. */
@@ -67,7 +69,7 @@ public final class Effects {
         return issued;
     }
 
-    /** Returns the number of the newest write that is known to be durable. */
+    /** Returns the sequence number of the newest storage write that is known to be durable. */
     long persisted() {
         return persisted;
     }
@@ -93,7 +95,7 @@ public final class Effects {
         out.add(new Effect.Send(message));
     }
 
-    /** Sends a message once the write with this number, and so every earlier one, is durable. */
+    /** Sends a message as soon as all storage writes up to the given sequence number are durable. */
     void sendWhenDurable(Message message, long sequence) {
         if (sequence <= persisted) {
             send(message);
@@ -147,7 +149,10 @@ public final class Effects {
         held.clear();
     }
 
-    /** Discards all pending effects and reports the violated invariant. */
+    /**
+     * Replaces all of the replica's pending output, including unsent messages, with a single {@code Halt} effect.
+     * {@code reason} describes the invariant violation that stopped the replica.
+     */
     void halt(String reason) {
         out.clear();
         held.clear();

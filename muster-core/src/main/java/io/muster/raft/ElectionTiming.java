@@ -56,8 +56,8 @@ public record ElectionTiming(
     }
 
     /**
-     * Creates heartbeat and election settings with leader leases disabled, for a node that starts elections as readily
-     * as any other ({@code patience} is 1).
+     * Creates heartbeat and election settings with leader leases disabled. {@code patience} is set to 1, so this node
+     * waits no longer than other nodes before it starts an election.
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
@@ -69,8 +69,8 @@ public record ElectionTiming(
     }
 
     /**
-     * Creates heartbeat, election and lease settings for a node that starts elections as readily as any other ({@code
-     * patience} is 1).
+     * Creates heartbeat, election and lease settings with {@code patience} set to 1, so that this node waits no longer
+     * than other nodes before it starts an election.
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);

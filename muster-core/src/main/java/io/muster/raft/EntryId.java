@@ -7,7 +7,7 @@ package io.muster.raft;
  * @param term term of the leader that created the entry, 0 only for the empty log
  */
 public record EntryId(long index, long term) {
-    /** The id before the first entry. */
+    /** Index 0 and term 0, which stands for the position before the first log entry. */
     public static final EntryId ZERO = new EntryId(0, 0);
 
     /** Checks that neither the index nor the term is negative. */

@@ -234,8 +234,8 @@ final class Follower implements RoleState {
     }
 
     /**
-     * Ends an idle period without heartbeats: restarts the election timer and asks the leader to send heartbeats again.
-     * {@code heard} is the tick of the last contact with the leader's node.
+     * Asks the leader to resume the heartbeats that it suspended while the group was idle, and restarts the election
+     * timer. The timer runs from {@code heard}, the tick of the last contact with the leader's node.
      */
     private void wake(long heard) {
         state.quiescentUntil = ReplicaState.NEVER;

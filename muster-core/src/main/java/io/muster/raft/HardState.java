@@ -9,7 +9,7 @@ package io.muster.raft;
  * @param commit highest index known to be committed when this was written
  */
 public record HardState(long term, long votedFor, long commit) {
-    /** The state of a new node. */
+    /** The persistent state of a new node: term 0, no vote and commit index 0. */
     public static final HardState INITIAL = new HardState(0, 0, 0);
 
     /** Checks that term and commit are not negative. */

@@ -124,7 +124,8 @@ public sealed interface Input {
      * <p>Such a node must not start elections. It receives the log from the beginning, so it could otherwise elect
      * itself under an old configuration in which it was the only voter.
      *
-     * @param now whether the id currently refers to a different data directory
+     * @param now true if the configuration lists this node with a different data directory, false if that is no longer
+     *     so
      */
     record Disowned(boolean now) implements Input {}
 }

@@ -43,7 +43,10 @@ final class Leader implements RoleState {
         state.quiescentUntil = ReplicaState.NEVER;
     }
 
-    /** Starts a leadership by appending a no-op entry of the new term, which allows earlier entries to commit. */
+    /**
+     * Creates the leader role for a replica that has won an election. Appends a no-op entry of the new term, because
+     * committing it also commits the entries of earlier terms.
+     */
     static Leader elected(ReplicaState state) {
         Leader leader = new Leader(state);
         state.leader = state.config.self();

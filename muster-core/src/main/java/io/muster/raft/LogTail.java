@@ -25,7 +25,7 @@ final class LogTail {
         return terms.holds(entry);
     }
 
-    /** Returns the entry after which the log starts. */
+    /** Returns the id of the last compacted entry, or {@code EntryId.ZERO} if the log has never been compacted. */
     EntryId base() {
         return terms.base();
     }
@@ -79,7 +79,10 @@ final class LogTail {
         terms.startAt(base);
     }
 
-    /** Evicts the oldest entries from memory while the byte limit is exceeded, but none above {@code durable}. */
+    /**
+     * Evicts the oldest log entries from memory until the rest fit in {@code bytesMax}. Entries after the index {@code
+     * durable} are always kept, because they are not safely on disk yet.
+     */
     void trim(long durable) {
         while (bytes > bytesMax && size > 0 && firstInMemory() <= durable) {
             dropFirst();

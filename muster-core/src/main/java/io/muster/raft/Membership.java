@@ -25,9 +25,9 @@ public final class Membership {
     /** The maximum size of a member's metadata, in bytes. */
     public static final int ABOUT_MAX = 1024;
 
-    /** The role of a node once any change in progress has completed. */
+    /** Whether a node is a voter, a learner or not a member, once any membership change in progress has completed. */
     public enum Standing {
-        /** Not a member, or being removed. */
+        /** The node is not a member of the group, or the membership change in progress removes it. */
         GONE(0),
         /** Receives the log but does not vote. */
         LEARNER(1),
@@ -51,12 +51,12 @@ public final class Membership {
     }
 
     /**
-     * A member.
+     * A node that belongs to a Raft group, and its role there.
      *
-     * @param key node key, never 0
-     * @param standing its role once any change in progress has completed
+     * @param key the number that identifies the node, never 0
+     * @param standing the node's role once any membership change in progress has completed
      * @param outgoing whether it is a voter of the old configuration during joint consensus
-     * @param about member metadata, opaque to the core
+     * @param about metadata about the node, which the Raft algorithm stores but does not interpret
      */
     public record Member(long key, Standing standing, boolean outgoing, Payload about) {
         /**
@@ -72,10 +72,10 @@ public final class Membership {
     }
 
     /**
-     * A requested change to one member.
+     * A request to add a node to the group, remove it, or change its role or metadata.
      *
      * @param key node key
-     * @param standing {@link Standing#GONE} to remove it
+     * @param standing the node's new role, or {@link Standing#GONE} to remove the node
      * @param about new member metadata, or null to keep the current metadata
      */
     public record Change(
@@ -110,7 +110,7 @@ public final class Membership {
         return checked(sorted.values());
     }
 
-    /** Creates a membership of voters without metadata. */
+    /** Creates a membership in which the nodes with the given keys are all voters and have no metadata. */
     public static Membership ofVoters(long... keys) {
         List<Member> members = new ArrayList<>();
         for (long key : keys) {
@@ -135,7 +135,10 @@ public final class Membership {
         return members;
     }
 
-    /** Returns the voters, including the outgoing ones. */
+    /**
+     * Returns the voters of this configuration. During joint consensus the result holds both the old and the new
+     * voters.
+     */
     public Electorate electorate() {
         return electorate;
     }
@@ -151,8 +154,8 @@ public final class Membership {
     }
 
     /**
-     * Returns the configuration that starts a change. If the voters change, it is a joint configuration and must be
-     * followed by {@link #settled}.
+     * Returns the configuration to append to the log in order to make the given membership changes. If the voters
+     * change, it is a joint configuration and must be followed by the result of {@link #settled}.
      *
      * @throws IllegalArgumentException if a change is under way, if nothing would change, if no voter would be left, or
      *     if a node is removed that is no member

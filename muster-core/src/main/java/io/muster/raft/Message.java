@@ -36,10 +36,11 @@ public sealed interface Message {
     long term();
 
     /**
-     * Raft's AppendEntries request; a probe if it has no entries (Raft thesis, section 3.5).
+     * Raft's AppendEntries request (Raft thesis, section 3.5). A request without entries only asks whether the
+     * follower's log contains {@code prev}.
      *
      * @param request id that the reply echoes, never reused by this leader
-     * @param prev entry right before the first one
+     * @param prev index and term of the log entry that precedes {@code entries}
      * @param commit commit index of the leader
      * @param entries consecutive entries, starting at {@code prev.index() + 1}
      */
@@ -71,9 +72,10 @@ public sealed interface Message {
      *
      * @param pre true for a pre-vote: {@code term} is then the sender's current term, and the election would be for the
      *     next term
-     * @param round id that the reply echoes
+     * @param round number of this round of requests, which the reply echoes
      * @param last last entry of the sender's log
-     * @param asked whether the leader requested this election; if so, voters do not reject it in favour of that leader
+     * @param asked whether the leader requested this election to transfer its leadership; if so, voters may vote even
+     *     while they are in contact with that leader
      */
     record Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last, boolean asked)
             implements Message {
@@ -135,7 +137,7 @@ public sealed interface Message {
      *
      * @param round copied from the heartbeat; 0 if the reply only reports a newer term, or asks a leader of the same
      *     term to resume heartbeats
-     * @param sent copied from the heartbeat
+     * @param sent the last log index that the leader has sent to this follower, copied from the heartbeat
      * @param verified highest index that the follower has received and found equal to the leader's log, durable or not;
      *     a value below {@code sent} tells the leader that a message was lost
      * @param resting whether the follower agrees that heartbeats stop while the group is idle

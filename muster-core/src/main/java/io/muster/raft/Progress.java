@@ -71,7 +71,10 @@ final class Progress {
         return probing;
     }
 
-    /** Returns whether flow control allows another message. */
+    /**
+     * Returns whether the leader may send this follower another append now. It may not while too many appends or bytes
+     * are unacknowledged, or while entries for the follower are being read from storage.
+     */
     boolean maySend() {
         if (fetching) {
             return false;
@@ -81,7 +84,7 @@ final class Progress {
                 : inflight.size() < limits.inflightMessages() && inflightBytes < limits.inflightBytes();
     }
 
-    /** Records that entries up to an index were sent. */
+    /** Records that the leader has sent this follower an append of the given size that ends at {@code lastIndex}. */
     void sent(long lastIndex, long bytes) {
         if (probing) {
             probeSent = true;

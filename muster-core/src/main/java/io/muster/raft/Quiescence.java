@@ -104,7 +104,10 @@ final class Quiescence {
         check();
     }
 
-    /** Records that a peer's node has been out of contact since the given tick. */
+    /**
+     * Records that the leader has not heard from a follower's node since the tick {@code heard}, and cancels that
+     * follower's agreement to suspend heartbeats. Resumes heartbeats if too few followers still agree.
+     */
     void lost(Progress peer, long heard) {
         if (quiescent && isQuiescent(peer)) {
             peer.contact = Math.max(heard, peer.contact);
@@ -114,8 +117,8 @@ final class Quiescence {
     }
 
     /**
-     * Resumes the suspended heartbeats of an idle group, unless all connected followers are still caught up, agree to
-     * the suspension and form a majority with the leader.
+     * Resumes an idle group's heartbeats if they may no longer stay suspended. They stay suspended only while all
+     * connected followers are caught up, agree to the suspension, and form a majority with the leader.
      */
     void check() {
         if (quiescent && !agreed()) {

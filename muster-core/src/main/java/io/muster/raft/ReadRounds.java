@@ -29,7 +29,10 @@ final class ReadRounds {
     /** The reads that wait for a majority to answer their heartbeat round, oldest first. */
     private final Deque<Waiting> unconfirmed = new ArrayDeque<>();
 
-    /** The reads that arrived before the first commit of the term. */
+    /**
+     * The linearizable reads that wait for this leader to commit an entry of its own term. Until then its commit index
+     * may be out of date.
+     */
     private final List<Waiting> early = new ArrayList<>();
 
     ReadRounds(ReplicaState state, LeaderLease lease) {
@@ -72,7 +75,10 @@ final class ReadRounds {
         return !early.isEmpty();
     }
 
-    /** Starts confirming the reads that waited for the first commit of the term. */
+    /**
+     * Starts a heartbeat round for the linearizable reads that arrived before this leader had committed an entry of its
+     * term. Called when the first such entry commits. {@code newRound} starts the round and returns its number.
+     */
     void firstCommit(LongSupplier newRound) {
         List<Waiting> requests = List.copyOf(early);
         early.clear();

@@ -47,7 +47,7 @@ final class Reconfiguration {
         return Math.max(1, Math.max(state.configurations.latestIndex(), Math.min(olderCommit, state.leaderCommit)));
     }
 
-    /** Returns why a change cannot begin now; null if it can. */
+    /** Returns the reason why the given membership changes cannot begin now, or null if they can. */
     @Nullable
     Refusal refusal(List<Membership.Change> changes) {
         long latest = state.configurations.latestIndex();

@@ -28,7 +28,7 @@ public sealed interface Refusal {
      * The entry exceeds the maximum size of the log and wire formats.
      *
      * @param bytes size of the refused payload
-     * @param max largest payload
+     * @param max largest allowed payload size in bytes
      */
     record TooLarge(int bytes, int max) implements Refusal {}
 
@@ -57,9 +57,9 @@ public sealed interface Refusal {
     record NotCaughtUp(long member, long held, long needed) implements Refusal {}
 
     /**
-     * The requested change is invalid.
+     * The requested membership change is invalid.
      *
-     * @param why a description of the reason
+     * @param why what is wrong with the change
      */
     record BadChange(String why) implements Refusal {}
 

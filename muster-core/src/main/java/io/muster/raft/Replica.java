@@ -324,9 +324,9 @@ public final class Replica {
     }
 
     /**
-     * Returns whether this replica leads and waits for its disk to sync entries.
+     * Returns whether this replica is the leader and has log entries that are not yet durable on its own disk.
      *
-     * @return true until the {@link Input.Persisted} of its last entry
+     * @return true until an {@link Input.Persisted} reports that the leader's last entry is durable
      */
     public boolean isSyncing() {
         return halted == null && roleState instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
@@ -354,7 +354,7 @@ public final class Replica {
         return halted == null && roleState instanceof Leader leader ? leader.lease() : null;
     }
 
-    /** Returns an immutable view of the current state. */
+    /** Returns an immutable record of this replica's current role, term, log positions and membership. */
     public Status status() {
         List<Status.PeerStatus> peers = List.of();
         long contact = state.isQuiescent() ? state.quiescentUntil : state.leaderContact;

@@ -27,7 +27,7 @@ final class ReplicaState {
     final SplitMix random;
     /** Peers whose connection is known to be broken. */
     final TreeSet<Long> unreachable = new TreeSet<>();
-    /** Peers whose node has been heard from recently. */
+    /** The node keys of the peers from which this node has recently received a message. */
     final TreeSet<Long> heardPeers = new TreeSet<>();
 
     /**
@@ -126,7 +126,10 @@ final class ReplicaState {
         return configurations.latest().electorate();
     }
 
-    /** Returns whether this replica has a vote. */
+    /**
+     * Returns whether this replica is a voter in the newest configuration. During joint consensus, both old and new
+     * voters count.
+     */
     boolean votes() {
         return electorate().contains(config.self());
     }
@@ -189,12 +192,15 @@ final class ReplicaState {
         }
     }
 
-    /** Returns the tick at which the commit index must next be saved. */
+    /**
+     * Returns the tick at which the commit index must next be written to storage, or {@code Long.MAX_VALUE} if the
+     * stored value is up to date.
+     */
     long due() {
         return commit > savedCommit ? commitSavedAt + config.timing().electionTicks() / 3 : Long.MAX_VALUE;
     }
 
-    /** Enters a later term without a vote. */
+    /** Advances to a later term, clears the vote and the known leader, and saves the new term. */
     void enterTerm(long newTerm) {
         Invariant.check(newTerm > term, "S12", () -> "new term " + newTerm + " is not above the current term " + term);
         term = newTerm;
@@ -228,8 +234,8 @@ final class ReplicaState {
     }
 
     /**
-     * Completes recovery after a start. If a crash interrupted the installation of a snapshot from another node, resets
-     * the log to start after that snapshot. Also saves a term that was learned from the snapshot.
+     * Completes this replica's recovery at startup. If a crash interrupted the installation of a snapshot from another
+     * node, resets the log to start after that snapshot. If the snapshot raised the current term, saves the new term.
      */
     void begin() {
         if (snapshot != null && snapshotIndex() > log.base().index() && !log.holds(snapshot.last())) {
@@ -247,7 +253,10 @@ final class ReplicaState {
         return snapshot == null ? 0 : snapshot.last().index();
     }
 
-    /** Returns the newest durable snapshot; there is one whenever the log does not begin at 1. */
+    /**
+     * Returns the last entry and membership of the newest durable snapshot, and throws if there is no snapshot. One
+     * always exists once the log has been compacted.
+     */
     SnapshotMark snapshot() {
         if (snapshot == null) {
             throw new InvariantViolation("S13", "the log starts after " + log.base() + " and there is no snapshot");

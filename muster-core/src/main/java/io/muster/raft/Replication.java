@@ -38,7 +38,10 @@ final class Replication {
         }
     }
 
-    /** Returns the index up to which the log may be compacted without setting back a follower that is catching up. */
+    /**
+     * Returns the index up to which the leader may compact its log. This is the requested index {@code base}, or less
+     * if a responsive follower still needs the entries to catch up from a snapshot.
+     */
     long compactionLimit(long base) {
         long least = base;
         for (Progress each : peers) {
@@ -170,7 +173,10 @@ final class Replication {
         peer.probe(peer.match() == 0 ? peer.next() : peer.match() + 1);
     }
 
-    /** Handles a heartbeat reply, and resends if the reply shows that an append or its acknowledgement was lost. */
+    /**
+     * Handles a follower's heartbeat reply. If the reply shows that entries were lost in transit, sends them again. If
+     * their acknowledgement is overdue, asks for it again.
+     */
     void heartbeatReplied(Progress from, Message.HeartbeatReply reply) {
         if (from.probing()) {
             from.retryProbe();
@@ -209,8 +215,8 @@ final class Replication {
     }
 
     /**
-     * Returns the highest index that a majority of the voters holds durably, this leader counted with its own durable
-     * index.
+     * Returns the highest log index that a majority of the voters has stored durably. The leader counts only for the
+     * entries that are durable on its own disk.
      */
     long durableOnMajority() {
         return reached(state.durability.durableIndex(), Progress::match);
@@ -240,7 +246,7 @@ final class Replication {
                         voter == state.config.self() ? own : valueOf.applyAsLong(Objects.requireNonNull(peer(voter))));
     }
 
-    /** Returns whether a member can be reached, as far as is known. */
+    /** Returns true unless the connection to the member with the given node key is known to be broken. */
     boolean reaches(long member) {
         return state.unreachable.isEmpty() || !state.unreachable.contains(member);
     }

@@ -49,9 +49,9 @@ public record Restored(
     }
 
     /**
-     * Creates the state of a log without a snapshot.
+     * Creates the state recovered from the storage of a node that has no snapshot.
      *
-     * @param hardState newest term, vote and commit hint
+     * @param hardState the saved term, vote and commit index; the commit index may be out of date
      * @param terms terms of all entries of the log
      * @param configs the configuration entries of the log
      */

@@ -73,6 +73,9 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** Called when the node {@code by} requests a vote while heartbeats are suspended because the group is idle. */
     void onVoteWhileQuiescent(long by);
 
-    /** Answers all pending requests when this role ends. */
+    /**
+     * Called when the replica leaves this Raft role. Answers any requests that are still waiting in the role, such as a
+     * leader's unconfirmed reads.
+     */
     void leave();
 }

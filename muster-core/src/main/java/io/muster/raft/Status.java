@@ -58,11 +58,12 @@ public record Status(
     public record PeerStatus(long peer, long match, long next, long contact, long inflight) {}
 
     /**
-     * The unfinished work of a replica. The values are never negative, and all are 0 when the group is idle (S22).
+     * The unfinished work of a replica. The values are never negative, and all are 0 when the group is idle (invariant
+     * S22).
      *
      * @param uncommitted bytes that a leader has appended and not committed
      * @param reads reads that wait for a confirmation by the quorum
-     * @param held messages that wait for storage
+     * @param held outgoing messages that wait for a storage write to become durable
      * @param writes writes that storage has not reported as durable
      * @param applying bytes that the state machine was given and has not reported as applied
      */

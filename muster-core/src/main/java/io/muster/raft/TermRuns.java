@@ -98,7 +98,7 @@ public final class TermRuns {
     /**
      * Removes the entry at an index and all later entries.
      *
-     * @param from first removed index, above the base
+     * @param from index of the first entry to remove, which must come after the last compacted entry
      */
     public void truncateFrom(long from) {
         Invariant.check(

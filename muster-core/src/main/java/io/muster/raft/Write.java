@@ -35,17 +35,19 @@ public sealed interface Write extends Effect {
     }
 
     /**
-     * Replaces term, vote and commit hint.
+     * Asks storage to replace the saved term, vote and commit index. The saved commit index may lag behind the real
+     * one; it only saves work after a restart.
      *
      * @param state the new values
      */
     record SaveHardState(int group, long sequence, HardState state) implements Write {}
 
     /**
-     * Removes the entry at an index and all later entries.
+     * Asks storage to remove the log entry at an index and all later entries, because they conflict with the leader's
+     * log.
      *
      * @param from first removed index
-     * @param term term of the leader whose log differs
+     * @param term term of that leader
      */
     record TruncateSuffix(int group, long sequence, long from, long term) implements Write {}
 

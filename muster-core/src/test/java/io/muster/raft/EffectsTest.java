@@ -20,7 +20,7 @@ class EffectsTest {
 
     @Test
     @Tag("S10")
-    void aHeldMessageIsSentWhenItsWriteIsDurable() {
+    void aMessageThatWaitsForAStorageWriteIsSentOnceTheWriteIsDurable() {
         write();
         effects.sendWhenDurable(reply(7), 1);
         assertEquals(1, effects.take().size());

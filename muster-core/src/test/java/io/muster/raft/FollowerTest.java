@@ -144,7 +144,7 @@ class FollowerTest {
     }
 
     @Test
-    void aLateDurabilityReportForOverwrittenEntriesIsIgnored() {
+    void aFollowerDoesNotCountAnEntryAsDurableWhenOnlyTheEntryItReplacedWasSynced() {
         // etcd: append ABA race
         Probe follower = new Probe(1, Probe.log(1, 0, 1), 1, 2, 3);
         List<Effect> first = follower.receive(append(1, new EntryId(1, 1), 0, entry(2, 1)));

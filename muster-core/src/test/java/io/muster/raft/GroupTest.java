@@ -37,7 +37,7 @@ class GroupTest {
     }
 
     @Test
-    void anIsolatedFollowerNeitherRaisesItsTermNorDisturbsWhenItReturns() {
+    void anIsolatedFollowerKeepsItsTermAndDoesNotDeposeTheLeaderOnReconnecting() {
         ToyGroup group = new ToyGroup(3, 5);
         group.run(100);
         ToyNode leader = Objects.requireNonNull(group.leader());

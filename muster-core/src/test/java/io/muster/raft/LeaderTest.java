@@ -161,7 +161,7 @@ class LeaderTest {
     }
 
     @Test
-    void aLeaderNoticesALostAppendByTheNextHeartbeat() {
+    void aLeaderResendsAnAppendWhenAHeartbeatReplyShowsThatItWasLost() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
@@ -277,7 +277,7 @@ class LeaderTest {
 
     @Test
     @Tag("L3")
-    void anIdleLeaderProbesAReturningFollowerWithAnEmptyAppend() {
+    void aLeaderWithNoNewEntriesSendsAnEmptyAppendToAReconnectedFollower() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));

@@ -55,7 +55,7 @@ class LeaseTest {
     }
 
     @Test
-    void heartbeatsRequestALeaseOnlyAfterALeaseRead() {
+    void aLeaderRenewsItsLeaseOnlyForAWhileAfterAReadAskedToUseIt() {
         assertFalse(beat(leader.step(new Input.ReadAsked(4))).binding());
         lease(0);
         assertTrue(beat(leader.tick(10)).binding(), "for a while");
@@ -66,7 +66,7 @@ class LeaseTest {
     }
 
     @Test
-    void aReplyToAHeartbeatThatRequestedNoLeaseGrantsNone() {
+    void aLeaderGainsNoLeaseFromAReplyToAHeartbeatThatDidNotAskForOne() {
         leader.step(new Input.ReadAsked(5, true));
         leader.tick(TIMING.electionTicks() / 2);
         leader.receive(leader.ack(2, 1));
@@ -112,7 +112,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLaterTermEndsTheLease() {
+    void aLeaderLosesItsLeaseWhenItLearnsOfAHigherTerm() {
         lease(0);
         leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0));
         assertNull(leader.replica.lease());
@@ -182,7 +182,7 @@ class LeaseTest {
     }
 
     @Test
-    void aRestartedVoterInitiallyWithholdsItsVote() {
+    void aRestartedVoterWithholdsItsVoteUntilAnyEarlierLeaderLeaseHasExpired() {
         Probe voter = new Probe(1, Probe.log(4, 0, 4), TIMING, 1, 2, 3);
         assertTrue(
                 messages(voter.receive(vote(6, false)), Message.VoteReply.class).isEmpty());

@@ -47,7 +47,7 @@ class MembershipTest {
     }
 
     @Test
-    void aChangeThatLeavesTheVotersAloneNeedsNoJointStep() {
+    void addingALearnerNeedsNoJointConsensus() {
         Membership next = Membership.ofVoters(1, 2, 3).with(List.of(change(4, Standing.LEARNER)));
         assertFalse(next.electorate().joint());
         assertEquals("voters [1, 2, 3] learners [4]", next.toString());
@@ -70,7 +70,7 @@ class MembershipTest {
     }
 
     @Test
-    void encodingRoundTripsAndRejectsDamagedBytes() {
+    void anEncodedMembershipDecodesUnchangedButIsRejectedIfTruncatedOrPadded() {
         Membership joint = Membership.ofVoters(1, -2, 3)
                 .with(List.of(new Change(4, Standing.VOTER, text("n4 host:9993")), change(-2, Standing.LEARNER)));
         byte[] bytes = joint.encode().toArray();

@@ -13,7 +13,7 @@ class ProgressTest {
     private final Progress progress = new Progress(2, SMALL, 1, 0);
 
     @Test
-    void messagesLostWithAConnectionStopCountingAsInFlightOnceTheLeaderProbes() {
+    void restartingReplicationToAFollowerEmptiesItsFullFlowControlWindow() {
         // etcd-io/raft e419ba5: a full window that was never emptied stalled the follower for ever
         progress.matched(0, 0);
         progress.sent(1, 1_000);
@@ -41,7 +41,7 @@ class ProgressTest {
     }
 
     @Test
-    void eachSnapshotOfferToAFollowerHoldsBackLogCompactionAgain() {
+    void aNewSnapshotOfferDefersLogCompactionEvenAfterAnEarlierDeferralRanOut() {
         progress.offered(1_000);
         long taken = 2_000;
         while (progress.compactionLimit(taken) == 1_000) {

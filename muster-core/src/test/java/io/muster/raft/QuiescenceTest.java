@@ -86,7 +86,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aLeaderWhoseMajorityFallsOutOfContactStepsDownWithinAnElectionTimeout() {
+    void anIdleLeaderStepsDownWithinAnElectionTimeoutOfLosingContactWithAMajority() {
         quiesce();
         leader.step(new Input.PeerSilent(2, true));
         assertEquals(List.of(), leader.tick(1), "the other one is enough");
@@ -96,7 +96,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aReadInAQuiescentGroupStillNeedsAQuorum() {
+    void aReadNeedsAQuorumEvenWhileAnIdleGroupHasSuspendedHeartbeats() {
         quiesce();
         List<Effect> asked = leader.step(new Input.ReadAsked(5));
         assertEquals(2, messages(asked, Message.Heartbeat.class).size());
@@ -106,7 +106,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aHangingDiskIsDetectedWhileQuiescent() {
+    void aLeaderWhoseDiskHangsStepsDownEvenWhileHeartbeatsAreSuspended() {
         quiesce();
         leader.step(new Input.Applied(1), new Input.SnapshotTaken(mark(leader), 0));
         answered(leader, ELECTION + 1, 2, 3);
@@ -154,7 +154,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aQuiescentFollowerRefusesAVoteAndWakesTheLeader() {
+    void anIdleFollowerRefusesAPreVoteAndAsksTheLeaderToResumeHeartbeats() {
         Probe follower = restingFollower();
         List<Effect> said = follower.receive(new Message.Vote(GROUP, 3, 1, 3, true, 9, new EntryId(1, 3)));
         assertFalse(messages(said, Message.VoteReply.class).getFirst().granted());
@@ -170,7 +170,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aLeaderThatStepsDownWakesItsFollowers() {
+    void aLeaderThatStepsDownWhileHeartbeatsAreSuspendedNotifiesItsFollowers() {
         quiesce();
         long term = leader.replica.status().term();
         List<Effect> said = leader.receive(new Message.HeartbeatReply(GROUP, 2, 1, term + 1, 0, 0, 0));
@@ -183,7 +183,7 @@ class QuiescenceTest {
 
     /** The leader was paused, another one was elected, and no message has arrived since. */
     @Test
-    void aQuiescentLeaderStepsDownAfterALongPause() {
+    void anIdleLeaderStepsDownAfterItsProcessWasPausedForAnElectionTimeout() {
         quiesce();
         long before = leader.now();
         leader.tick(ELECTION);
@@ -192,7 +192,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void aVoteRequestFromTheFormerLeaderDoesNotDelayTheElection() {
+    void anIdleFollowerGrantsTheSecondPreVoteRequestFromItsFormerLeader() {
         Probe follower = restingFollower();
         Message.Vote asked = new Message.Vote(GROUP, 2, 1, 3, true, 9, new EntryId(1, 3));
         assertFalse(messages(follower.receive(asked), Message.VoteReply.class)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadIndexTest {
     @Test
-    void aReadWaitsForTheFirstCommitOfTheTerm() {
+    void aReadWaitsUntilTheLeaderHasCommittedAnEntryOfItsOwnTerm() {
         // RD1: etcd issue 12680
         Probe leader = Probe.fresh(1).lead(2);
         List<Effect> asked = leader.step(new Input.ReadAsked(5));
@@ -70,7 +70,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void aSingleVoterAnswersWithoutAHeartbeatRound() {
+    void aSoleVoterAnswersALinearizableReadWithoutAHeartbeatRound() {
         Probe single = new Probe(1, Restored.empty(), 1);
         single.tick(30);
         single.sync();
@@ -81,7 +81,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void nothingIsAppendedForReads() {
+    void aLeaderAppendsNoLogEntriesForLinearizableReads() {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
         for (int i = 0; i < 1_000; i++) {

@@ -84,7 +84,7 @@ class ReconfigurationTest {
 
     /** Only one change runs at a time, and both majorities are needed until it ends (mutants MU42, MU45). */
     @Test
-    void aVoterChangeNeedsOldAndNewMajoritiesAndLeavesJointConsensusByItself() {
+    void aLeaderEndsJointConsensusOnceMajoritiesOfOldAndNewVotersHaveAcknowledged() {
         Probe leader = leader();
         ask(leader, 4, Standing.LEARNER);
         leader.sync();

@@ -39,7 +39,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotCompactsTheLogExceptForTheRetainedTail() {
+    void takingASnapshotCompactsTheLogButKeepsTheRequestedNumberOfEntries() {
         Probe leader = leader();
         List<Effect> effects = leader.step(new Input.SnapshotTaken(mark(5, 1), 2));
         assertEquals(
@@ -54,7 +54,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFollowerWhoseNextEntryIsGoneIsOfferedASnapshotAndThenGetsTheRest() {
+    void aFollowerThatNeedsCompactedEntriesGetsASnapshotOfferAndThenTheLaterEntries() {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(5, 1), 0));
         Message.SnapshotOffer offer =
@@ -98,7 +98,7 @@ class SnapshotTest {
 
     /** Guards against: the leader fails when it probes at a compacted index, whose term is unknown. */
     @Test
-    void aLeaderThatCompactedUnacknowledgedEntriesProbesTheFollowerAtItsSnapshot() {
+    void aLeaderAsksAStalledFollowerWhetherItHasTheLastCompactedEntry() {
         Probe leader = leader();
         leader.receive(leader.ack(3, 1));
         Message.Heartbeat beat = messages(leader.tick(10), Message.Heartbeat.class).stream()
@@ -152,7 +152,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFetchedSnapshotReplacesLogAndStateAndIsAcknowledgedWhenDurable() {
+    void aFollowerAcknowledgesADownloadedSnapshotOnlyOnceItsInstallationIsDurable() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         List<Effect> installed = follower.step(new Input.SnapshotFetched(mark(9, 3)));
@@ -172,7 +172,7 @@ class SnapshotTest {
 
     /** Guards against: the next message that reports the snapshot's term is rejected as invalid. */
     @Test
-    void aFetchedSnapshotOfALaterTermAdvancesTheTerm() {
+    void aFollowerAdoptsTheHigherTermOfASnapshotThatItDownloaded() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
         offered(follower, 9, 3);
         List<Effect> installed = follower.step(new Input.SnapshotFetched(mark(12, 5)));
@@ -198,7 +198,7 @@ class SnapshotTest {
 
     /** The store keeps only the newest snapshot, so an older one could not be served. */
     @Test
-    void aLeaderOffersItsMostRecentlyFetchedSnapshot() {
+    void aLeaderOffersFollowersADownloadedSnapshotIfItIsNewerThanTheOneItTook() {
         Probe leader = leader();
         leader.step(new Input.SnapshotTaken(mark(3, 1), 0));
         leader.step(new Input.SnapshotFetched(mark(5, 1)));
@@ -268,7 +268,7 @@ class SnapshotTest {
 
     /** After a crash during installation, the configurations of the divergent log must be ignored (S17). */
     @Test
-    void aRestartTakesTheMembersFromASnapshotThatContradictsTheLog() {
+    void aRestartedNodeUsesTheSnapshotsMembershipIfItsLogConflictsWithTheSnapshot() {
         TermRuns runs = new TermRuns();
         runs.add(1, 1);
         runs.extendTo(4);
@@ -282,7 +282,7 @@ class SnapshotTest {
 
     /** A custom log store lost its data, but the snapshots survived. */
     @Test
-    void aRestartWithASnapshotAndNoLogBeginsInTheTermOfTheSnapshot() {
+    void aNodeRestartedWithASnapshotButNoLogAdoptsTheTermOfTheSnapshot() {
         Probe follower = new Probe(1, Restored.empty().with(mark(9, 4)), 1, 2, 3);
         assertEquals(4, follower.replica.status().term());
         assertEquals(9, follower.replica.status().commit());
@@ -305,7 +305,7 @@ class SnapshotTest {
 
     /** Entries below the base of the log are neither compared nor truncated. */
     @Test
-    void anAppendSkipsEntriesThatAreAlreadyCompacted() {
+    void aFollowerSkipsReceivedEntriesThatItHasCompactedAndAppendsTheRest() {
         Probe follower = Probe.fresh(1);
         List<Entry> first = List.of(entry(1, 1), entry(2, 1), entry(3, 2));
         follower.receive(new Message.Append(GROUP, 2, 1, 3, 8, EntryId.ZERO, 3, first));

@@ -34,7 +34,7 @@ class TermRunsTest {
     }
 
     @Test
-    void randomChangesGiveTheSameResultsAsOnAPlainListOfTerms() {
+    void runLengthEncodedTermsMatchAPlainListOfTermsAfterRandomLogChanges() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 300; round++) {
             TermRuns runs = new TermRuns();
@@ -94,7 +94,7 @@ class TermRunsTest {
     }
 
     @Test
-    void termsAreKnownFromTheLastCompactedEntryOnwards() {
+    void aCompactedLogKnowsTheTermOfItsLastCompactedEntryButNotOfEarlierOnes() {
         TermRuns runs = log(1, 1, 2, 2, 3);
         runs.startAt(new EntryId(3, 2));
         assertEquals(-1, runs.termAt(0));
@@ -130,7 +130,7 @@ class TermRunsTest {
     }
 
     @Test
-    void aCopyKeepsItsCompactionPoint() {
+    void compactingALogDoesNotChangeAnEarlierCopyOfIt() {
         TermRuns runs = log(1, 1, 2);
         TermRuns copy = runs.copy();
         runs.startAt(new EntryId(2, 1));

@@ -44,7 +44,7 @@ class VotingTest {
     /** A duplicate request arrives after the candidate has won and the voter has appended its first entry. */
     @Test
     @Tag("E6")
-    void aDuplicateVoteRequestIsGrantedAgainAlthoughTheVoterHasALongerLogNow() {
+    void aVoterGrantsARepeatedVoteRequestEvenIfItsLogHasGrownSinceItVoted() {
         Probe voter = Probe.fresh(1);
         voter.receive(vote(2, 1, EntryId.ZERO));
         assertTrue(messages(voter.sync(), Message.VoteReply.class).getFirst().granted());
@@ -77,7 +77,7 @@ class VotingTest {
     }
 
     @Test
-    void aPreVoteIsRefusedWhileALeaderIsHeard() {
+    void aVoterRefusesAPreVoteWhileItIsInContactWithALeader() {
         Probe voter = new Probe(1, Probe.log(4, 0), 1, 2, 3);
         voter.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0));
         assertFalse(messages(voter.receive(preVote(3, 4, EntryId.ZERO)), Message.VoteReply.class)
@@ -175,7 +175,7 @@ class VotingTest {
 
     /** The node may be a voter in a newer configuration, and the election may depend on its vote. */
     @Test
-    void aNodeUnawareOfItsPromotionStillVotes() {
+    void aLearnerGrantsAVoteBecauseItMayHaveBeenPromotedWithoutKnowing() {
         Probe learner = new Probe(9, Restored.empty(), 1, 2, 3);
         assertEquals(Role.LEARNER, learner.replica.status().role());
         Message.Vote asked = new Message.Vote(GROUP, 4, 9, 5, false, 1, EntryId.ZERO);

@@ -91,7 +91,7 @@ class WitnessTest {
 
     /** Only the leader and the witness hold an entry, and then the leader fails. */
     @Test
-    void aWitnessPassesACrashedLeadersEntriesToALaggingVoterWhichThenLeads() {
+    void aLaggingVoterCatchesUpFromTheWitnessAndLeadsAfterTheLeaderCrashes() {
         int witnessLed = 0;
         for (long seed = 0; seed < 200; seed++) {
             ToyGroup group = group(seed);
@@ -119,7 +119,7 @@ class WitnessTest {
 
     /** With compaction, all three nodes must be up at the end, because the witness cannot supply a snapshot. */
     @Test
-    void anyTwoNodesMakeProgressAfterCrashesLossAndPartitions() {
+    void aGroupWithAWitnessCommitsAgainAfterCrashesMessageLossAndPartitions() {
         int committed = 0;
         for (long seed = 0; seed < 150; seed++) {
             ToyGroup group = group(seed);

@@ -20,7 +20,7 @@ class QuorumTest {
     }
 
     @Test
-    void majorityValueIsTheHighestThatMoreThanHalfReach() {
+    void theMajorityIndexIsTheHighestThatMoreThanHalfOfTheVotersHaveReached() {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 20_000; round++) {
             long[] values = new long[1 + random.nextInt(7)];
@@ -34,7 +34,7 @@ class QuorumTest {
     }
 
     @Test
-    void majorityDoesNotDependOnTheOrderOfAcknowledgements() {
+    void theIndexThatAMajorityHasReachedDoesNotDependOnTheOrderOfTheVoters() {
         // openraft issue 1802: an unsorted progress array let a leader commit what 2 of 5 held
         assertEquals(3, Majority.reached(new long[] {9, 1, 3, 2, 8}));
         assertEquals(3, Majority.reached(new long[] {1, 2, 3, 8, 9}));

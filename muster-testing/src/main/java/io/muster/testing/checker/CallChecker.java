@@ -43,7 +43,10 @@ interface CallChecker extends Invariant {
     /** Called when a write fails with outcome DEFINITE, which promises that it never takes effect. */
     default void failed(long serial) {}
 
-    /** Called when a write fails with outcome UNKNOWN. */
+    /**
+     * Called when the client's write with the given serial number ends without the client learning whether it took
+     * effect.
+     */
     default void unknown(long serial) {}
 
     /** Called when a read is answered. */

@@ -34,10 +34,10 @@ public abstract class Checker implements Invariant {
      */
     public void stepped(NodeView node) {}
 
-    /** Called after {@link #stepped} if the step issued writes. */
+    /** Called when handling an input has made the replica issue storage writes. The call follows {@link #stepped}. */
     public void wrote(NodeView node) {}
 
-    /** Called after {@link #stepped} if the role or term changed. */
+    /** Called when handling an input has changed the node's Raft role or term. The call follows {@link #stepped}. */
     public void turned(NodeView node) {}
 
     /** Called after {@link #stepped} if the commit index changed. */
@@ -61,7 +61,10 @@ public abstract class Checker implements Invariant {
     /** Called after a command was applied, with the digest of the resulting state. */
     public void executed(NodeView node, long index, long digest) {}
 
-    /** Called when a read receives its read index. */
+    /**
+     * Called when a node learns the log index that it must apply before it serves the linearizable read with the id
+     * {@code read}.
+     */
     public void answering(NodeView node, long read, long index) {}
 
     /** Called when a node runs linearizable reads, with their read index and its applied index. */
@@ -75,7 +78,8 @@ public abstract class Checker implements Invariant {
     public void known(NodeView node, Consistency level) {}
 
     /**
-     * Called after a period without calls or faults, for each node that is running and connected.
+     * Called for each running, connected node after the cluster has had no client requests and no injected faults for a
+     * while.
      *
      * @param working the keys of all nodes that are running and connected
      */

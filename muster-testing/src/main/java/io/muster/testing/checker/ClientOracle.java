@@ -121,9 +121,11 @@ public final class ClientOracle {
     }
 
     /**
-     * Records a read whose level guarantees monotonic reads.
+     * Records and checks a client's read that must be monotonic: it must not return older data than the client has
+     * already seen.
      *
-     * @param demanded the lowest index that the read may see; for a linearizable read, {@link #demanded} at its start
+     * @param demanded the lowest log index at which the read may run; for a linearizable read, the result of {@link
+     *     #demanded} when the read started
      * @param value the serial number of the write that was read, or 0 if the key was absent
      * @param position the applied index at which the read ran
      */
@@ -132,8 +134,9 @@ public final class ClientOracle {
     }
 
     /**
-     * Records and checks a client's read at a consistency level that may return older data than the client has already
-     * seen. The parameters are those of {@code read}.
+     * Records and checks a client's read that need not be monotonic: it may return older data than the client has
+     * already seen. {@code demanded} is the lowest log index at which the read may run, and {@code position} is the
+     * index at which it ran. {@code value} is the serial number of the write that it saw, or 0 if the key was absent.
      */
     public void readAnywhere(int client, long demanded, int key, long value, long position) {
         read(new CallChecker.Observation(client, demanded, false, key, value, position));

@@ -58,7 +58,7 @@ public final class CommittedLog {
         }
     }
 
-    /** Returns the highest index that a leader of a lower term has committed. */
+    /** Returns the highest log index that was committed in a term before {@code term}, or 0 if there is none. */
     long committedBefore(long term) {
         long index = log.last();
         while (index > 0 && committedIn[(int) index] >= term) {

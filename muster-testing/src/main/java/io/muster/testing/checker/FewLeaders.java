@@ -10,7 +10,8 @@ public final class FewLeaders implements Invariant {
     private final int groups;
 
     /**
-     * Creates a check on the number of further elections. Call this once every group has a leader.
+     * Creates a check that from now on at most three more leaders are elected per Raft group, on average. Call this
+     * once every group has a leader.
      *
      * @param elected the number of leaders elected so far
      * @param groups number of groups

@@ -5,6 +5,9 @@ public interface Goal extends Invariant {
     /** Returns a description of the awaited condition, for the error message if it does not hold in time. */
     String what();
 
-    /** Returns whether the goal is reached. It then stays reached until the next fault. */
+    /**
+     * Returns whether this liveness condition holds. Once it holds, it keeps holding until the simulation injects
+     * another fault.
+     */
     boolean reached();
 }

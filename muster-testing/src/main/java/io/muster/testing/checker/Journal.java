@@ -146,8 +146,8 @@ public final class Journal {
     }
 
     /**
-     * Returns whether the node's durable log once matched {@code other} up to the index, before those entries were
-     * truncated or replaced by a snapshot.
+     * Returns whether the node once durably stored the entries of {@code other} up to {@code index} and later discarded
+     * them, by truncating its log or installing a snapshot.
      */
     boolean gaveUp(Ledger other, long index) {
         return givenUp.contains(other.hashAt(index));
@@ -170,8 +170,8 @@ public final class Journal {
     }
 
     /**
-     * Takes over the log and hard state recorded in {@code other}. Called when the simulation wipes or rolls back the
-     * data directory of a stopped node.
+     * Replaces the log, term, vote and pending writes that this journal tracks with copies of those in {@code other}.
+     * Called when the simulation wipes or rolls back the data directory of a stopped node.
      */
     public void become(Journal other) {
         lost = durable;
@@ -187,8 +187,8 @@ public final class Journal {
      * Accepts a log as durable without checking it against earlier writes. Called when disaster recovery has rewritten
      * the node's storage while the node was down.
      *
-     * @param found the log
-     * @param state its term and vote
+     * @param found the log found in the node's storage
+     * @param state the term and vote found in the node's storage
      */
     public void adopt(Ledger found, HardState state) {
         durable = found.copy();

@@ -83,7 +83,7 @@ public final class Ledger {
         return index <= last && index <= other.last && hashes[(int) index] == other.hashes[(int) index];
     }
 
-    /** Appends the term and the chained hash of an entry. */
+    /** Appends an entry. Only its term and a hash of the whole log up to it are stored. */
     public void add(Entry entry) {
         add(entry.term(), chain(hashAt(last), entry));
     }
@@ -104,7 +104,10 @@ public final class Ledger {
         last = Math.min(last, Math.max(0, from - 1));
     }
 
-    /** Returns the hash of a log after appending an entry; never -1. */
+    /**
+     * Returns the hash that a log has after {@code entry} is appended, given its previous hash {@code before}. The
+     * result is never -1, which stands for a missing entry.
+     */
     public static long chain(long before, Entry entry) {
         long z = before * 0x9E3779B97F4A7C15L
                 + entry.index() * 0xC2B2AE3D27D4EB4FL

@@ -28,8 +28,9 @@ final class LogMatching extends Checker {
         }
 
         /**
-         * Returns the first log hash that any node had at an index of this term. If there is none yet, records and
-         * returns {@code hash}, which comes from the log of the node {@code holder}.
+         * Returns the hash of the log up to {@code index}, as recorded for the first node that had an entry with this
+         * index and term. If no node has had one yet, records and returns {@code hash}, the value for the node {@code
+         * holder}.
          */
         long firstSeen(long index, long hash, NodeView holder) {
             int place = place(index);

@@ -39,7 +39,8 @@ public interface NodeView {
     Journal journal();
 
     /**
-     * Returns whether the node was leader in its latest step, including a step in which it was elected or stepped down.
+     * Returns whether the node was leader while it handled its latest input. This includes an input that made it
+     * leader, or that made it step down without changing its term.
      */
     default boolean led() {
         return status().role() == Role.LEADER || (before().role() == Role.LEADER && before().term() == status().term());

@@ -26,8 +26,8 @@ public final class NothingRetained implements Invariant {
     }
 
     /**
-     * Checks that the queued requests and bytes in flight that a node's metrics show stay within this checker's limits
-     * under load.
+     * Checks that a node under load has no more queued requests and bytes in flight than this checker was configured to
+     * allow. The current values are read from {@code metrics}.
      */
     public void bounded(String node, Map<String, Long> metrics) {
         demand(node, metrics, calls, bytes);

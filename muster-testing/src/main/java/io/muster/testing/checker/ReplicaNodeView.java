@@ -51,7 +51,10 @@ public abstract class ReplicaNodeView implements NodeView {
         journal = new Journal(committed);
     }
 
-    /** Sets both the current and the previous status, as when the replica has just started. */
+    /**
+     * Sets the replica's recorded status, both before and after its latest input, to {@code initial}. The view then
+     * shows no change, as for a replica that has just started.
+     */
     protected final void reset(Status initial) {
         status = initial;
         before = initial;

@@ -33,15 +33,16 @@ final class Subscribers {
     }
 
     /**
-     * Returns all invariant checkers that override the callback for this event, regardless of any {@code Only} filter.
+     * Returns all invariant checkers that override the {@code Checker} callback that this object represents. This
+     * includes checkers whose {@code Only} annotation restricts the callback to certain argument types.
      */
     Checker[] all() {
         return all;
     }
 
     /**
-     * Returns the invariant checkers to notify when the input, message or storage write of the event has the class
-     * {@code kind}.
+     * Returns the invariant checkers that want to be notified about an object of the class {@code kind}. That class is
+     * a type of replica input, message or storage write.
      */
     Checker[] of(Class<?> kind) {
         for (int i = 0; i < kinds.length; i++) {

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * round of its campaign. A reply must not change the role of a node that is not a candidate.
  */
 final class VotesOfOneRound extends Checker {
-    /** An election round and the voters that granted it. */
+    /** One round of a candidate's vote or pre-vote requests, and the voters that granted those requests. */
     private static final class Round {
         private long term;
         private long number = -1;

@@ -42,7 +42,7 @@ final class WriteHistory {
         return attempts.get(serial);
     }
 
-    /** Records the first application of a write. */
+    /** Records what a client's write did to the key-value state when the first node applied it. */
     void add(Effect effect) {
         bySerial.put(effect.serial, effect);
         byIndex.put(effect.index, effect);
@@ -50,7 +50,10 @@ final class WriteHistory {
         newest = Math.max(newest, effect.index);
     }
 
-    /** Returns the effect of the write with this serial number, or null if it has not been applied. */
+    /**
+     * Returns what was recorded when the client write with this serial number was applied, including its log index and
+     * the value that it overwrote. Returns null if the write has not been applied.
+     */
     @Nullable
     Effect of(long serial) {
         return bySerial.get(serial);

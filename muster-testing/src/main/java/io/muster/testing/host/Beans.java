@@ -118,7 +118,10 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
         return false;
     }
 
-    /** Returns whether a class is in a bean archive. */
+    /**
+     * Returns whether the JAR or directory that holds the class has a {@code beans.xml}, so that CDI scans it for
+     * beans.
+     */
     private static boolean isFound(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         String path = type.getName().replace('.', '/') + ".class";

@@ -24,7 +24,10 @@ final class CallHistory {
     private final Map<Object, Long> firstCalled = new HashMap<>();
     private long now;
 
-    /** A recorded call. Its timestamps come from a counter of all calls and returns, so they are unique. */
+    /**
+     * One client read or write, with its start time, return time and result. The times come from a counter that
+     * advances whenever a call starts or returns.
+     */
     static final class Call {
         private final String node;
         private final String what;
@@ -127,7 +130,7 @@ final class CallHistory {
         return shared == null ? orderViolation() : shared;
     }
 
-    /** Returns how many calls were answered. */
+    /** Returns how many of the recorded client reads and writes have received a result. */
     long answered() {
         return calls.stream().filter(Call::answered).count();
     }

@@ -22,7 +22,10 @@ public final class ClusterMonitor {
         return histories.computeIfAbsent(name, group -> new CallHistory(group(group)));
     }
 
-    /** Returns the first divergence between replicas, or null. */
+    /**
+     * Returns a violation that describes how two replicas of a group differed after applying the same log, or null if
+     * all replicas agree. If several groups have diverged, reports only the first.
+     */
     public @Nullable InvariantViolation disagreement() {
         return groups.values().stream()
                 .map(ReplicaComparison::found)
@@ -32,7 +35,8 @@ public final class ClusterMonitor {
     }
 
     /**
-     * Returns a description of a linearizability violation, or null.
+     * Checks the recorded client calls of each Raft group for linearizability. Returns a description of the first
+     * violation, or null if there is none.
      *
      * @throws IllegalStateException if no call was answered: there is nothing to check
      */

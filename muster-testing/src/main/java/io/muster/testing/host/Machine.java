@@ -60,7 +60,10 @@ public final class Machine {
         return running.bean(type);
     }
 
-    /** Cuts the power. The seed decides whether each unsynced write is kept, lost or torn. */
+    /**
+     * Simulates a power failure of this machine. The simulation's random seed decides whether each unsynced disk write
+     * is kept, lost or partly written.
+     */
     public void crash() {
         node.crash(SimDisk.Loss.RANDOM);
         WatchedNode victim = watched;

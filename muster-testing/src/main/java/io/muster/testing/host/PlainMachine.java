@@ -13,15 +13,18 @@ import java.util.Map;
 public final class PlainMachine {
     private PlainMachine() {}
 
-    /** Starts a node from the disk of a stopped machine. Closing the node ends the simulated process. */
+    /**
+     * Starts a Muster node on the simulated machine {@code node}, using the data on its disk. The machine must not be
+     * running yet. Closing the returned node ends the simulated process.
+     */
     public static MusterNode start(
             SimWorld world, SimNode node, Map<String, String> properties, Map<String, CommandHandler> groups) {
         return start(world, node, world.nodes().size(), properties, groups);
     }
 
     /**
-     * Starts a node from the disk of a stopped machine. The first {@code initialVoters} machines bootstrap the cluster,
-     * and the others join it.
+     * Starts a Muster node on a simulated machine that is not running yet, using the data on its disk. The first {@code
+     * initialVoters} machines of the simulation form the cluster, and any other machine joins it.
      */
     public static MusterNode start(
             SimWorld world,

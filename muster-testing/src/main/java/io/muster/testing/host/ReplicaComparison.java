@@ -108,7 +108,8 @@ final class ReplicaComparison {
      *
      * @param before the index of the command that the replica applied previously, or 0
      * @param part the position of the command within its entry, starting at 0
-     * @throws InvariantViolation if another replica or incarnation computed something different
+     * @throws InvariantViolation if the outcome differs from that on another replica or before a restart, or if a
+     *     command was skipped or applied twice
      */
     void applied(long before, long index, int part, Step step) {
         if (part > 0) {

@@ -47,7 +47,8 @@ public final class Settings implements AutoCloseable {
     }
 
     /**
-     * Registers a configuration for a class loader.
+     * Registers a MicroProfile Config for {@code loader}, built from the configuration files on the class path and the
+     * given overrides.
      *
      * @param common the class loader that finds the configuration files
      * @param keys values that override the files

@@ -31,7 +31,10 @@ final class WatchedNode implements RunningNode {
                 name, new WatchedGroup(machine.name(), node.group(name), replica, monitor.history(name), owner)));
     }
 
-    /** Fails the open calls of all groups after the machine has crashed. */
+    /**
+     * Fails the unanswered client requests of all Raft groups on this node. Called after the simulated machine has
+     * crashed.
+     */
     void crashed() {
         groups.values().forEach(WatchedGroup::crashed);
     }

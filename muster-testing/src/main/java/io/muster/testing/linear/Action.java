@@ -16,10 +16,10 @@ public record Action(String verb, String key, List<String> arguments) {
     }
 
     /**
-     * Creates an action.
+     * Creates the description of a client's request, for recording in a history that is checked for linearizability.
      *
-     * @param verb the operation
-     * @param key the target object
+     * @param verb the name of the operation, such as {@code put}
+     * @param key the key of the object that the operation acts on
      * @param arguments the arguments of the operation
      * @return the action
      */

@@ -88,7 +88,7 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Writes the text format, replacing any existing file.
+     * Writes this history to a text file with one operation per line, replacing any existing file.
      *
      * @param file the file
      * @throws IOException if it cannot be written

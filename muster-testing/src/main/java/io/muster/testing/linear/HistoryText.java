@@ -14,7 +14,10 @@ final class HistoryText {
     /** The minimum number of words in a line: process, call time, return time, verb, key, arrow and outcome. */
     private static final int WORDS_MIN = 7;
 
-    /** A token of a line. Only an unquoted token can be a keyword. */
+    /**
+     * A token in one line of a history in text format. {@code bare} is true if the token was not quoted. Only such a
+     * token can be a keyword.
+     */
     private record Word(String text, boolean bare) {
         boolean is(String mark) {
             return bare && text.equals(mark);

@@ -5,9 +5,11 @@ public final class Models {
     private Models() {}
 
     /**
-     * Returns the model of a register with unique values. Each read identifies the write that it saw, so this model
-     * finds the most violations. {@code read} returns the value, or null before the first write; {@code write v}
-     * returns nothing; {@code cas expected v} returns {@code true} or {@code false}.
+     * Returns the model of a register to which no value is written twice. The value that a read returns thus identifies
+     * one write, so this model finds more linearizability violations than the others.
+     *
+     * <p>{@code read} returns the value, or null before the first write; {@code write v} returns nothing; {@code cas
+     * expected v} returns {@code true} or {@code false}.
      *
      * @return the model; it rejects histories with two writes of the same value
      */

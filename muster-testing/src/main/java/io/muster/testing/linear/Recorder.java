@@ -52,7 +52,7 @@ public final class Recorder {
         return () -> System.nanoTime() - start;
     }
 
-    /** A call in flight. */
+    /** A client call whose start has been recorded. Its methods record how the call ended. */
     public final class Call {
         private final int process;
         private final Action action;
@@ -80,7 +80,10 @@ public final class Recorder {
             end(new Outcome.Ok(value));
         }
 
-        /** Records that the call will never take effect, or that it was a read without a response. */
+        /**
+         * Records that this call has failed and will never take effect. This also applies to a read that got no
+         * response, because a read changes nothing.
+         */
         public void failed() {
             end(new Outcome.Failed());
         }
@@ -91,9 +94,9 @@ public final class Recorder {
         }
 
         /**
-         * Records a failure whose outcome is either definite or unknown.
+         * Records that this call has failed.
          *
-         * @param definite true for {@link #failed}, false for {@link #unknown}
+         * @param definite true if the call will never take effect, false if it may have taken effect or may still do so
          */
         public void failed(boolean definite) {
             end(definite ? new Outcome.Failed() : new Outcome.Unknown());

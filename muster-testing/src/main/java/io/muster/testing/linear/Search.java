@@ -47,7 +47,10 @@ final class Search<S> {
 
     /** A frame of the search stack: the operation linearized last, and the alternatives still to try after it. */
     private static final class Node<S> {
-        /** The branch of the previous stack frame from which this frame was reached, or null for the first frame. */
+        /**
+         * The model state from which the depth-first search reached this stack frame, or null for the first frame. It
+         * is one of the previous frame's possible states.
+         */
         private final @Nullable Branch<S> from;
 
         private final int operation;
@@ -84,16 +87,17 @@ final class Search<S> {
     private long lowSum;
 
     /**
-     * A copy of the search stack from when the search had progressed furthest, kept to explain a failure. Its first
-     * {@code common} frames equal those of the current stack and need not be copied again.
+     * A copy of the search stack at the furthest point that the search has reached in the history. It is used to
+     * explain why the history is not linearizable. Its first {@code common} frames equal those of the current stack and
+     * need not be copied again.
      */
     private final List<Node<S>> furthest = new ArrayList<>();
 
     private int common;
     /**
-     * How far into the history the search has got before it had to backtrack. The value is the event number at which an
-     * operation returned that could not be ordered. {@code frontStates} holds the model states that were possible at
-     * that point.
+     * The number of the furthest event in the history at which the search had to backtrack, or -1 if it has not
+     * backtracked. That event is the return of an operation that fitted no order. {@code frontStates} holds the model
+     * states that were possible there.
      */
     private int front = -1;
 
@@ -190,11 +194,14 @@ final class Search<S> {
     }
 
     /**
-     * Advances a stack frame to its next alternative, and returns false if none is left. Called when no completed
-     * operation can come next in the order. Before advancing, adds one alternative for each operation of unknown
-     * outcome that may have taken effect at this point.
+     * Moves the search frame {@code node} on to its next possible model state, and returns false if none is left.
+     * Called after all completed operations have been tried in the current state.
      *
-     * @param barrier the earliest pending return event; operations called after it cannot be linearized yet
+     * <p>An operation of unknown outcome may have taken effect at this point. The states that such operations would
+     * produce are therefore added to the frame first.
+     *
+     * @param barrier the earliest return event of an operation that is not ordered yet; operations called after that
+     *     event cannot come next
      */
     private boolean nextBranch(Node<S> node, int barrier) {
         Branch<S> branch = node.current();

@@ -34,9 +34,12 @@ final class Seen<S> {
     }
 
     /**
-     * Records a search state as visited, and returns whether it still needs to be explored. It does not if the search
-     * has already reached the same model state with the same completed operations, using only a subset of the
-     * unknown-outcome operations in {@code chosen}.
+     * Records a search state as visited, and returns true if it still needs to be explored. {@code high} and {@code
+     * low} form a hash of the completed operations ordered so far. {@code chosen} holds the operations of unknown
+     * outcome that are assumed to have taken effect.
+     *
+     * <p>Returns false if an earlier visit had the same hash and model state, and needed no unknown-outcome operation
+     * outside {@code chosen}.
      */
     boolean add(long high, long low, S state, Chosen chosen) {
         Where<S> where = new Where<>(high, low, state);

@@ -46,7 +46,8 @@ public sealed interface Verdict {
     /**
      * Throws unless the history is linearizable.
      *
-     * @throws AssertionError with the explanation, also if the check gave up, or if no call was answered
+     * @throws AssertionError if the history is not linearizable, the check reached its step limit, or no call was
+     *     answered; the message explains which
      */
     default void demand() {
         if (this instanceof Linearizable fine && fine.operations == fine.unknown) {

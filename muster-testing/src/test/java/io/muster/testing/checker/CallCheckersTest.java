@@ -79,7 +79,7 @@ class CallCheckersTest {
 
     @Test
     @Tag("O2")
-    void detectsTwoWritesAtOneIndexOneWriteAtTwoIndexesAndWritesOutOfOrder() {
+    void detectsWritesThatDoNotEachHaveOneUniqueIncreasingLogIndex() {
         ClientOracle oracle = twoWrites(OnePlace::new);
         oracle.begins(301, 3, 0);
         breaks("O2", () -> oracle.executed(NODE, 7, 301, true, 201));

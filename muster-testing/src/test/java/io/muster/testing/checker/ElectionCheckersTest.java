@@ -75,7 +75,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E1")
-    void aHigherTermInARefusedPreVoteIsAdopted() {
+    void aNodeMustAdoptTheHigherTermInAReplyThatRefusesItsPreVote() {
         Actor asked = node(new PreVoteHarmless(), 3);
         Message.VoteReply refused = reply(2, 1, 5, true, 7, false);
         asked.gets(new Input.Received(refused), status(Role.FOLLOWER, 5, 0, 0), () -> asked.saves(5, 0, false));
@@ -118,7 +118,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E2")
-    void aPreVoteMayBeGrantedAfterALeaderDisconnectATermChangeOrARestart() {
+    void aVoterMayGrantAPreVoteOnceItsLeaderDisconnectsItsTermChangesOrItRestarts() {
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).gets(new Input.PeerUnreachable(2)), 2, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).is(Role.FOLLOWER, 3, 0, 2), 3, new EntryId(2, 2));
         grants(voter(new PreVoteGrant()).gets(beat(2, 1, 2)).restarts(), 2, new EntryId(2, 2));
@@ -204,7 +204,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E3")
-    void aVoteReplyAffectsOnlyACandidate() {
+    void detectsALeaderThatBecomesACandidateOnALatePreVoteReply() {
         Actor leader = candidate(3).is(Role.LEADER, 4, 1, 0);
         leader.gets(reply(2, 1, 4, true, 7, true));
         leader.gets(reply(2, 1, 6, false, 7, false), status(Role.FOLLOWER, 6, 0, 0));
@@ -224,7 +224,7 @@ class ElectionCheckersTest {
 
     @Test
     @Tag("E6")
-    void allowsADifferentVoteReplyInANewTermOrBeforeAVoteIsCast() {
+    void aVoterMayChangeItsAnswerToACandidateInANewTermOrIfItHadNotVotedYet() {
         Actor voter = node(new SameAnswer(), 3).saves(4, 2, true);
         voter.says(reply(1, 2, 4, false, 7, true)).says(reply(1, 2, 5, false, 7, false));
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);

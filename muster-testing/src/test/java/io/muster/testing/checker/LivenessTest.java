@@ -46,7 +46,7 @@ class LivenessTest {
 
     @Test
     @Tag("L3")
-    void logsConvergeOnceAllEntriesAreCommittedAndApplied() {
+    void theConvergenceCheckPassesOnlyOnceAllNodesHaveCommittedAndAppliedTheSameLog() {
         Actor one = node(1).is(Role.LEADER, 3, 1, 5);
         Actor other = node(2).is(Role.FOLLOWER, 3, 1, 5);
         LogsConverge equal = new LogsConverge(List.of(List.of(one, other)));

@@ -28,7 +28,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD1")
-    void detectsALeaderGrantingAReadIndexThatPrecedesItsOwnTerm() {
+    void detectsALeaderGrantingAReadIndexBelowTheFirstEntryOfItsTerm() {
         Checkers checkers = Actor.only(new ReadAfterOwnCommit());
         Actor leader =
                 new Actor(checkers, 1, 3).appends(1, true).appends(2, true).is(Role.LEADER, 2, 1, 2);
@@ -226,7 +226,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD6")
-    void detectsAReadStrongerThanLocalBeforeTheNodeKnowsTheCommitIndex() {
+    void detectsASessionOrLeaseReadServedBeforeTheNodeKnowsTheCommitIndex() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);

@@ -162,7 +162,7 @@ class StateCheckersTest {
 
     @Test
     @Tag("S23")
-    void currentTermMessagesAndPreVoteRepliesMayChangeTheReplicaState() {
+    void aStateChangeOnACurrentTermMessageOrAPreVoteReplyIsNoViolation() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
     }

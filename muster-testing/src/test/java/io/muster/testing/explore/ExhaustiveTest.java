@@ -21,21 +21,21 @@ class ExhaustiveTest {
 
     /** Covers two terms with one no-op entry each, in which each of three nodes may crash once at any point. */
     @Test
-    void noInterleavingOfTwoTermsAndACrashOfEachNodeViolatesAnInvariant() {
+    void noExecutionWithUpToTwoTermsAndOneCrashPerNodeViolatesAnInvariant() {
         Explorer.Result result = search(new Scope(3, 2, 2, 0, 1, false, ENOUGH));
         assertTrue(result.states() > 800_000 && result.depth() > 30, result::toString);
     }
 
     /** Covers two terms without crashes, with one proposal in either term. */
     @Test
-    void noInterleavingOfTwoTermsAndOneProposalViolatesAnInvariant() {
+    void noExecutionWithUpToTwoTermsAndOneProposalViolatesAnInvariant() {
         Explorer.Result result = search(new Scope(3, 2, 2, 1, 0, false, ENOUGH));
         assertTrue(result.states() > 600_000 && result.depth() > 40, result::toString);
     }
 
     /** With heartbeats the state space is too large, so this covers only about twenty moves. */
     @Test
-    void aSearchOfThreeNodesFindsNoViolationWithinItsStateLimit() {
+    void aBoundedSearchOfTheStatesOfAThreeNodeGroupFindsNoInvariantViolation() {
         String wanted = System.getProperty("muster.explore", "3,2,2,1,0,true,300000");
         String[] parts = wanted.split(",", -1);
         int[] numbers = new int[parts.length];
@@ -73,7 +73,7 @@ class ExhaustiveTest {
         "ACKNOWLEDGES_ITS_LAST_INDEX, S10",
         "TELLS_TOO_HIGH_A_COMMIT, S6",
     })
-    void theSearchFindsAnInjectedBug(Faults fault, String invariant) {
+    void theExhaustiveStateSearchFindsADeliberatelyInjectedBug(Faults fault, String invariant) {
         Explorer.Result result = new Explorer(new Scope(3, 2, 2, 1, 1, false, 1_000_000), fault).search();
         String violation = result.violation();
         assertNotNull(violation, result::toString);
@@ -82,7 +82,7 @@ class ExhaustiveTest {
     }
 
     @Test
-    void theListOfFieldsIgnoredWhenComparingStatesNamesOnlyExistingFields() {
+    void everyFieldThatTheStateComparisonIgnoresStillExists() {
         assertEquals(List.of(), Fingerprint.stale());
     }
 }

@@ -60,7 +60,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void callsInTheOrderOfTheLogAreLinearizable() {
+    void callsWhoseResultsAgreeWithTheLogOrderAreLinearizable() {
         apply("n1", 0, 2, 1, 11, 1);
         apply("n1", 2, 3, 2, 12, 2);
         CallHistory.Call one = begin(1);
@@ -74,7 +74,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void detectsTwoCallsAnsweredWithOneEntryUnlessOneIsARetry() {
+    void detectsTwoWritesThatGetTheResultOfTheSameLogEntryUnlessOneIsARetry() {
         apply("n1", 0, 2, 1, 11, 1);
         CallHistory.Call one = begin(1, new CommandId(9, 100), "key");
         CallHistory.Call again = begin(1, new CommandId(9, 100), null);
@@ -144,7 +144,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void repeatedCallMayGetTheResultOfItsFirstAttempt() {
+    void aRetryWithTheSameIdempotencyKeyMayGetTheResultOfTheFirstAttempt() {
         apply("n1", 0, 2, 1, 11, 1);
         apply("n1", 2, 3, 2, 12, 2);
         begin(1, new CommandId(9, 100), "pay");
@@ -166,7 +166,7 @@ class CallHistoryTest {
     }
 
     @Test
-    void reportsTheReplicaWhoseResultDiverges() {
+    void reportsWhichReplicasComputedDifferentResultsForTheSameEntry() {
         apply("n1", 0, 2, 1, 11, 1);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n1 (start 2)", 0, 2, 1, 12, 1));
         assertTrue(

@@ -53,7 +53,7 @@ class WatchedHandlerTest {
     }
 
     @Test
-    void aWronglyRestoredSnapshotIsDetectedWithoutALaterWrite() throws IOException {
+    void detectsWrongStateRestoredFromASnapshotAsSoonAsTheSnapshotIsLoaded() throws IOException {
         SortedMap<String, Long> computed = new TreeMap<>(Map.of("stock", 5L));
         comparison.applied(
                 0,

@@ -101,7 +101,7 @@ class PlantedViolationTest {
     }
 
     @Test
-    void aFailedWriteThatTakesEffectIsFoundAndReported() {
+    void detectsAWriteThatTakesEffectAlthoughItWasRecordedAsFailed() {
         String failed = """
                 1 10 20 put k a -> ok nil
                 2 30 40 put k b -> failed

@@ -79,7 +79,7 @@ class RecorderTest {
     }
 
     @Test
-    void anyValueRoundTripsThroughAFile(@TempDir Path directory) throws IOException {
+    void aHistoryWithSpecialCharactersRoundTripsThroughAFile(@TempDir Path directory) throws IOException {
         Recorder recorder = new Recorder(() -> 0);
         List<String> values = List.of(
                 "",

@@ -74,7 +74,7 @@ class SearchLimitsTest {
     }
 
     @Test
-    void equalIncrementsOfUnknownOutcomeAreNotTriedInEveryCombination() {
+    void aHistoryWithManyEqualIncrementsOfUnknownOutcomeIsDecidedWithinTheStepLimit() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(new Operation(i, Action.of("add", "k", "1"), i, Operation.NEVER, new Outcome.Unknown()));

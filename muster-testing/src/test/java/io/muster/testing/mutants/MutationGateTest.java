@@ -86,7 +86,7 @@ class MutationGateTest {
 
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
     @Test
-    void everyPlantedBugFitsTheCurrentSourceAndItsDetectingTestExists() throws Exception {
+    void everyPlantedBugStillAppliesToTheSourceAndEveryListedDetectingTestExists() throws Exception {
         for (Mutant mutant : catalogue()) {
             assertFalse(mutant.sources().isEmpty(), mutant.id());
         }

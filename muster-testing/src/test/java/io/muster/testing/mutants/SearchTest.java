@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SearchTest {
     @ParameterizedTest
     @CsvSource({"MU13, S8", "MU14, S9"})
-    void theExhaustiveSearchFindsKnownRaftBugs(String id, String invariant) throws Exception {
+    void theExhaustiveSearchFindsBugsDeliberatelyPlantedInTheRaftCode(String id, String invariant) throws Exception {
         Mutant mutant = MutationGateTest.catalogue().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()

@@ -55,7 +55,7 @@ class ScriptTest {
     }
 
     @Test
-    void theFirstCommandMustCreateTheCluster() {
+    void aScriptWhoseFirstCommandDoesNotCreateTheClusterIsRejected() {
         assertTrue(mistake("tick all 1\n").startsWith("some.script:1: the first command must be 'cluster'"));
     }
 
@@ -82,7 +82,7 @@ class ScriptTest {
     }
 
     @Test
-    void aViolatedInvariantFailsTheScriptWithItsDetails() {
+    void aScriptThatViolatesAnInvariantFailsWithTheLineNumberAndTheViolation() {
         // an acknowledgement of entries that n2 has never seen: commit without a majority
         String found = mistake("""
                 cluster 3 disk=fast
