@@ -25,13 +25,13 @@ final class Ddmin<T> {
      */
     record Found<T>(List<T> part, int tries, End end) {}
 
-    /** Why a search ended. */
+    /** The reason why the search for a minimal failing sublist ended. */
     enum End {
         /** Removing any single element from the result makes the failure disappear. */
         MINIMAL,
         /** The search reached its caller's limit and stopped early, so the result may not be minimal. */
         BUDGET,
-        /** The failure did not recur, even with the whole list. */
+        /** The search could not start, because the test passed when it was rerun with the complete input list. */
         NOT_REPEATED
     }
 
@@ -96,7 +96,11 @@ final class Ddmin<T> {
         return smaller;
     }
 
-    /** Tests a sublist unless it was already tested. If it fails, makes it the current result and returns true. */
+    /**
+     * Runs the test on a sublist and returns true if the test fails. The elements that the failing run used then become
+     * the best result so far. Returns false without running the test if the sublist was tried before or the search has
+     * reached its limit.
+     */
     private boolean fails(List<T> part) {
         if (!tried.add(part)) {
             return false;

@@ -33,9 +33,9 @@ import java.util.stream.IntStream;
  * and its final state must be complete (O7, O10, S20, S22).
  */
 final class FinalChecks {
-    /** The minimum time for which the load continues after the faults end, in microseconds. */
+    /** The minimum simulated time, in microseconds, for which clients keep sending requests after the faults end. */
     private static final long LOAD_MICROS = 7_000_000;
-    /** Time without load in which the cluster settles. */
+    /** The simulated time, in microseconds, that the nodes get to finish pending work after the clients stop. */
     private static final long IDLE_MICROS = 3_000_000;
     /**
      * The simulated time, in microseconds, that the cluster gets for each step of its recovery from the faults, such as

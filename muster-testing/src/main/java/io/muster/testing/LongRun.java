@@ -176,10 +176,11 @@ public final class LongRun {
     }
 
     /**
-     * Runs seeds for a number of simulated hours and exits with status 1 if any seed failed.
+     * Runs randomized simulations with consecutive seeds until they add up to the given simulated time. Exits with
+     * status 1 if any simulation failed.
      *
-     * @param arguments the simulated hours and, optionally, the first seed, the file for the table and the number of
-     *     threads
+     * @param arguments the simulated hours and, optionally, the first seed, the output file for the summary of results
+     *     and the number of threads
      */
     public static void main(String[] arguments) {
         if (arguments.length < 1 || arguments.length > 4) {

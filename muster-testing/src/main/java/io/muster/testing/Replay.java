@@ -79,7 +79,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return equals(whole(seed));
     }
 
-    /** Returns a copy that injects only the given faults. */
+    /** Returns a copy of these simulation settings that injects only the planned faults with the given numbers. */
     public Replay only(Collection<Integer> numbers) {
         return new Replay(seed, new TreeSet<>(numbers), clients, faultMillis);
     }
@@ -89,7 +89,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return new Replay(seed, faults, most, faultMillis);
     }
 
-    /** Returns a copy whose faults end at the given simulated time. */
+    /** Returns a copy of these simulation settings that stops injecting faults at the given simulated time. */
     public Replay until(long millis) {
         return new Replay(seed, faults, clients, millis);
     }
@@ -98,7 +98,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
         return faults == null ? Schedule.whole() : Schedule.only(faults);
     }
 
-    /** Returns the command-line properties that select this run. */
+    /** Returns the {@code -D} options that make a test run the simulation with these settings. */
     public String properties() {
         StringBuilder text = new StringBuilder("-D" + SEED + "=" + seed);
         if (faults != null) {

@@ -29,7 +29,7 @@ final class Rerun {
         steps.add(call);
     }
 
-    /** Records a cleanup method, which runs even if the test fails. */
+    /** Records that JUnit invoked a teardown method, so that a rerun invokes it too, even if the test fails. */
     void cleanup(ReflectiveInvocationContext<Method> call) {
         cleanups.add(call);
     }

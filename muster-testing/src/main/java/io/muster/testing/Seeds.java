@@ -116,7 +116,7 @@ public final class Seeds {
     }
 
     /**
-     * Returns the event counts, summed over all seeds.
+     * Returns how often each kind of event, such as a lost frame, occurred in all simulations together.
      *
      * @return the counts
      */
@@ -139,7 +139,8 @@ public final class Seeds {
     }
 
     /**
-     * Runs a range of seeds and prints the trace hash of each.
+     * Runs one randomized simulation for each seed in a range, and prints a hash of each simulation's events. Exits
+     * with status 1 if any simulation failed.
      *
      * @param arguments first seed, number of seeds, and optionally the number of threads
      */

@@ -84,8 +84,8 @@ public final class Sim implements AutoCloseable {
      * @param seed seed of all randomness; {@code -Dmuster.sim.seed} overrides it to repeat a failure
      * @param nodes number of nodes, 1 to 9
      * @param beans bean classes of the application; none to let the container discover them
-     * @return the cluster, with all applications started; {@link #close} also compares entries that are still being
-     *     replicated
+     * @return the cluster, with all applications started; closing it lets replication finish and then checks that the
+     *     replicas agree
      */
     public static Sim open(long seed, int nodes, Class<?>... beans) {
         Sim sim = open(
@@ -98,7 +98,10 @@ public final class Sim implements AutoCloseable {
         return sim;
     }
 
-    /** Starts a cluster. {@code command} supplies the command line that reruns the test. */
+    /**
+     * Starts a simulated cluster and the application on each node. {@code command} supplies the command line that
+     * failure reports show for rerunning the test.
+     */
     static Sim open(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
         Sim sim = new Sim(replay, nodes, beans, config, command);
         try {
@@ -338,7 +341,10 @@ public final class Sim implements AutoCloseable {
         }
     }
 
-    /** Waits until all running nodes have applied the same log, so that their states have been compared. */
+    /**
+     * Advances simulated time until all running nodes have applied the same log entries. Then checks that the replicas
+     * have not diverged.
+     */
     public void converge() {
         await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
                 .allMatch(group ->
@@ -369,7 +375,10 @@ public final class Sim implements AutoCloseable {
         }
     }
 
-    /** Completes a passed test by replicating and comparing the entries that are still in flight. */
+    /**
+     * Runs the simulation briefly after a test has passed, so that the nodes can apply the last log entries. Then
+     * checks that the replicas have not diverged.
+     */
     void finish() {
         advance(LAST_ENTRIES);
         check();

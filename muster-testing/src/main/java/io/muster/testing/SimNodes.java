@@ -150,7 +150,8 @@ public final class SimNodes implements AutoCloseable {
     }
 
     /**
-     * Starts a node with new handlers from the data on its disk. A running node is {@linkplain #stop stopped} first.
+     * Starts a node from the data on its disk, with newly created state machines. A running node is {@linkplain #stop
+     * stopped} first.
      *
      * @param id such as {@code n1}
      */
@@ -369,7 +370,10 @@ public final class SimNodes implements AutoCloseable {
                 cause);
     }
 
-    /** Ends all processes and their tasks as if by a crash, without the stop hook. */
+    /**
+     * Stops all simulated nodes and their threads as if by a crash. The hook set with {@code Builder.beforeStop} does
+     * not run.
+     */
     @Override
     public void close() {
         world.nodes().forEach(node -> node.crash(SimDisk.Loss.NONE));

@@ -30,13 +30,16 @@ public final class SwarmRun {
     private static final long LATEST_START = 5_000_000;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 150);
 
-    /** The percentage of clusters with more than two nodes that undergo membership changes. */
+    /** The probability, in percent, that a simulation of three or more nodes includes membership changes. */
     private static final int CHURN_PERCENT = 65;
-    /** One in this many clusters with more than two nodes has a witness. */
+    /**
+     * One in this many simulations of three or more nodes includes a witness, a node that votes but has no state
+     * machine.
+     */
     private static final int WITNESS_ONE_IN = 6;
     /**
-     * The inverse of the probability that a simulation creates and deletes Raft groups while it runs. Applies only to
-     * simulations without membership changes.
+     * One in this many simulations creates and deletes Raft groups while it runs. Simulations with membership changes
+     * never do, and are not counted.
      */
     private static final int TENANTS_ONE_IN = 4;
 
@@ -239,7 +242,10 @@ public final class SwarmRun {
                 eventReport());
     }
 
-    /** Returns the failure details, faults, node states and last events. */
+    /**
+     * Returns the part of a failure report that lists the details of the failure, the injected faults, the state of
+     * each node and of the network, and the most recent events.
+     */
     String eventReport() {
         List<String> lines = new ArrayList<>(facts().lines().skip(1).toList());
         lines.add(schedule.toString());

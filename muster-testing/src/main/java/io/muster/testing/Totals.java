@@ -18,7 +18,10 @@ final class Totals {
         counts.addAll(result.counts());
     }
 
-    /** Returns the event counts. Call only after all runs have finished. */
+    /**
+     * Returns how often each kind of event, such as a lost frame, occurred in all simulations together. Call this only
+     * after all simulations have finished.
+     */
     Counts counts() {
         return counts;
     }

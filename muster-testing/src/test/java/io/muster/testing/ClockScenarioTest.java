@@ -41,7 +41,7 @@ class ClockScenarioTest {
     }
 
     @Test
-    void entryTimestampsAreOnlyThirtySecondsAheadIfTheLeadersClockIsAYearAhead() {
+    void aLeaderClockThatIsAYearFastSkewsEntryTimestampsByOnlyThirtySeconds() {
         SimCluster cluster = start();
         SimNode leader = cluster.leader();
         leader.clock().wall(365 * DAY);

@@ -47,7 +47,7 @@ class DataLossScenarioTest {
 
     /** Guards against: the leader alternates between the node's old and new directory ids. */
     @Test
-    void aStaleConnectionFromBeforeAWipeDoesNotUndoTheNodesReadmission() {
+    void aStaleConnectionDoesNotMakeTheLeaderReadmitAWipedNodeTwice() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
@@ -68,7 +68,7 @@ class DataLossScenarioTest {
 
     /** Guards against: a later leader that never met the new incarnation records the old directory id. */
     @Test
-    void aNewLeaderWithOutdatedPeerInformationDoesNotDemoteAReadmittedVoter() {
+    void aNewLeaderDoesNotDemoteAWipedNodeThatHasAlreadyRejoinedAsAVoter() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
@@ -90,7 +90,7 @@ class DataLossScenarioTest {
     }
 
     @Test
-    void aRolledBackNodeIsReadmittedWithoutDataLoss() {
+    void aNodeRestartedFromAnOldCopyOfItsDiskRejoinsWithoutDataLoss() {
         SimCluster cluster = SimCluster.start(74, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -115,7 +115,7 @@ class DataLossScenarioTest {
 
     /** A write stored on two of three nodes survives when one of them is down and the other is wiped. */
     @Test
-    void aWipedNodeElectsNoCandidateThatLacksAcknowledgedEntries() {
+    void aWipedNodeDoesNotHelpElectACandidateThatLacksAcknowledgedEntries() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -119,12 +119,12 @@ class DdminTest {
     }
 
     @Test
-    void reportsAFailureThatDoesNotReproduce() {
+    void theSearchReportsWhenTheFailureDoesNotReproduce() {
         assertEquals(new Ddmin.Found<>(HUNDRED, 1, Ddmin.End.NOT_REPEATED), search(HUNDRED, part -> false));
     }
 
     @Test
-    void aFlakyFailureStillYieldsASubsetThatFailed() {
+    void minimisingAFlakyFailureReturnsTheLastSubsetThatFailed() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<List<Integer>> failed = new ArrayList<>();

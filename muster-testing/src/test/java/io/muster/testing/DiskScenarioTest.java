@@ -132,7 +132,7 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.WriteFailure.class)
-    void aPartialWriteStopsTheNodeAndEarlierWritesAreRecovered(DiskFaults.WriteFailure why) {
+    void aPartialDiskWriteStopsTheNodeWithoutLosingAcknowledgedWrites(DiskFaults.WriteFailure why) {
         SimCluster cluster = SimCluster.start(62, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -241,7 +241,7 @@ class DiskScenarioTest {
 
     /** A known limit, which the checkers must detect: damage to the last batch looks like a torn write. */
     @Test
-    void theCheckersDetectANodeThatRestartsWithoutAcknowledgedEntries() {
+    void theSimulationFailsIfARestartedNodeHasLostEntriesThatItHadSynced() {
         SimCluster cluster = SimCluster.start(67, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -303,7 +303,7 @@ class DiskScenarioTest {
     }
 
     @Test
-    void aNodeStartsOnlyIfOneOfTheTwoCopiesInItsIdentityFileIsIntact() {
+    void aNodeStartsWithOneDamagedCopyOfItsIdentityButNotWithBothDamaged() {
         SimCluster cluster = SimCluster.start(70, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

@@ -61,7 +61,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aNewLeaderAnswersReadsWithoutAnyWrite() {
+    void aNewLeaderAnswersReadsBeforeAnyClientWritesToIt() {
         SimCluster cluster = SimCluster.start(32, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -75,7 +75,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aRefusedPreVotePropagatesTheHigherTerm() {
+    void aCandidateLearnsAHigherTermFromTheRefusalOfItsPreVote() {
         SimCluster cluster = SimCluster.start(33, THREE);
         SimNode n1 = cluster.node(1);
         SimNode n2 = cluster.node(2);
@@ -121,7 +121,7 @@ class ElectionScenarioTest {
     }
 
     @Test
-    void aColdClusterHasALeaderWithinThreeSeconds() {
+    void aNewlyStartedClusterElectsALeaderWithinThreeSeconds() {
         for (long seed = 100; seed < 100 + Depth.of(10, 100); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             cluster.leader();

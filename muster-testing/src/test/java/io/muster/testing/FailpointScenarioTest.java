@@ -40,7 +40,7 @@ class FailpointScenarioTest {
         "FORCE_INSTALL, RECEIVER",
         "RENAME_INSTALL, RECEIVER"
     })
-    void aSnapshotTransferCompletesDespiteACrash(Failpoint place, Part part) {
+    void aSnapshotTransferCompletesAlthoughAParticipatingNodeCrashes(Failpoint place, Part part) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
             SimCluster cluster = SimCluster.start(82, THREE);
             Caller caller = cluster.caller();

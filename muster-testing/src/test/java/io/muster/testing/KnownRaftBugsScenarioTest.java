@@ -177,7 +177,7 @@ class KnownRaftBugsScenarioTest {
     }
 
     @Test
-    void aReplicaDoesNotSkipACommandThatFailsLocally() {
+    void aReplicaThatRunsOutOfMemoryOnACommandStopsApplyingInsteadOfSkippingIt() {
         long before = write(leader);
         cluster.converge();
         long applied = follower.status().applied();

@@ -57,7 +57,7 @@ class LeaderBalanceTest {
     }
 
     @Test
-    void balancingCanBeTurnedOff() {
+    void leaderBalancingCanBeTurnedOff() {
         try (SimNodes sim = afterRestart("false")) {
             assertEquals(0, led(sim, "n1"));
         }

@@ -67,7 +67,7 @@ final class MemberViewTest {
     }
 
     @Test
-    void aLabelChangeDuringAPartitionArrivesAfterHealing() {
+    void aNodeLabelChangedDuringAPartitionReachesPeersAfterThePartitionHeals() {
         sim.partition("n2");
         label("n2", "gpu");
         assertFalse(seenByN1("n2").hasLabel("gpu"));
@@ -84,7 +84,7 @@ final class MemberViewTest {
     }
 
     @Test
-    void roundTripTimesAreMeasuredAndExcludeLongPauses() {
+    void aLongPauseOfAPeerDoesNotInflateItsMeasuredRoundTripTime() {
         assertEquals(0, seenByN1("n1").roundTripMicros());
         assertTrue(seenByN1("n2").roundTripMicros() > 0);
         assertFalse(seenByN1("n2").isWithin(Duration.ZERO));

@@ -49,7 +49,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void anIdleClusterQuiescesStaysReadyAndAnswersAtOnce() {
+    void anIdleClusterSendsNoRaftMessagesYetStaysReadyForWrites() {
         SimCluster cluster = silent(1, PRODUCT.withGroups(3));
         SimNode leader = cluster.leader();
         for (int i = 0; i < 10; i++) {
@@ -65,7 +65,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void aKilledQuiescentLeaderIsReplacedAtOnce() {
+    void aKilledLeaderOfAnIdleGroupIsReplacedWithinTwoSeconds() {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
@@ -86,7 +86,7 @@ class QuiescenceScenarioTest {
 
     /** The pause outlasts the quiescent period. */
     @Test
-    void aQuiescentLeaderStepsDownWhenItResumesFromALongPause() {
+    void anIsolatedLeaderOfAnIdleGroupStepsDownWhenItResumesFromALongPause() {
         SimCluster cluster = silent(6, PRODUCT);
         SimNode old = cluster.leader();
         long until = cluster.world().scheduler().now() + 100_000_000;
@@ -117,7 +117,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void quiescentFollowersLearnThatTheLeaderSteppedDown() {
+    void followersInAnIdleGroupLearnThatTheLeaderSteppedDown() {
         SimCluster cluster = silent(3, PRODUCT);
         SimNode old = cluster.leader();
         SimNode next = cluster.otherThan(old);
@@ -140,7 +140,7 @@ class QuiescenceScenarioTest {
     }
 
     @Test
-    void aDiskThatHangsWhileIdleIsDetectedByTheFirstWrite() {
+    void anIdleLeaderWhoseDiskHangsIsReplacedOnceAWriteArrives() {
         SimCluster cluster = silent(4, PRODUCT);
         SimNode old = cluster.leader();
         old.stallDisk(Long.MAX_VALUE);

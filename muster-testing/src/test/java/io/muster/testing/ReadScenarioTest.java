@@ -80,7 +80,7 @@ class ReadScenarioTest {
     /** Clients call both sides of a partition. The old leader may answer only while no other leader can exist. */
     @ParameterizedTest
     @ValueSource(longs = {33, 34, 35, 36, 37, 38})
-    void aClockThatStepsBackLengthensNoLease(long seed) {
+    void settingTheClockBackDoesNotExtendALeadersLease(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();

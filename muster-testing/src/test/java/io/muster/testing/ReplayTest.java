@@ -88,7 +88,7 @@ class ReplayTest {
     }
 
     @Test
-    void aReplayWithAShorterFaultPhaseAndOneClientEndsSoonerAndIsDeterministic() {
+    void aReplayWithAShorterFaultPhaseEndsSoonerThanTheFullRunAndIsDeterministic() {
         Replay whole = Replay.whole(SEED);
         Replay part = whole.until(2_000).withClients(1);
         SwarmRun run = SwarmRun.attempt(part);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestScenarioTest {
     @Test
-    void aRequestBetweenFollowersSucceedsButHasAnUnknownOutcomeDuringAPartition() {
+    void aRequestToAnotherFollowerSucceedsUntilAPartitionMakesItsOutcomeUnknown() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);
         SimNode leader = cluster.leader();
         SimNode from = cluster.otherThan(leader);

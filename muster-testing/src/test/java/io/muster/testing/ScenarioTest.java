@@ -27,7 +27,7 @@ class ScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
     @Test
-    void anUncommittedWriteOfAMinorityIsOverwrittenAndNeverVisible() {
+    void anIsolatedLeadersUncommittedWriteIsOverwrittenByTheNewLeader() {
         SimCluster cluster = SimCluster.start(11, THREE);
         Caller caller = cluster.caller();
         Caller second = cluster.caller();
@@ -82,7 +82,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aFollowerIsolatedForAMinuteRejoinsWithoutDisruption() {
+    void aFollowerIsolatedForAMinuteRejoinsWithoutCausingAnElection() {
         SimCluster cluster = SimCluster.start(12, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();
@@ -103,7 +103,7 @@ class ScenarioTest {
     }
 
     @Test
-    void anIsolatedLeaderStepsDownWithinATimeoutAndAnswersNothing() {
+    void anIsolatedLeaderStepsDownWithoutCompletingAnyReadOrWrite() {
         SimCluster cluster = SimCluster.start(13, THREE);
         Caller caller = cluster.caller();
         Caller reader = cluster.caller();
@@ -181,7 +181,7 @@ class ScenarioTest {
     }
 
     @Test
-    void theLeaderRecoversFromALostAcknowledgementWhenItsWindowIsFull() {
+    void replicationStalledAtTheInFlightLimitByALostAcknowledgementResumes() {
         ReplicationLimits single = new ReplicationLimits(1 << 20, 1, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10, 100);
         SimOptions narrow = THREE.withLimits(single);
         SimCluster cluster = SimCluster.start(15, narrow);
@@ -200,7 +200,7 @@ class ScenarioTest {
     }
 
     @Test
-    void nothingAcknowledgedIsLostWhenAllLosePower() {
+    void noAcknowledgedWriteIsLostWhenAllNodesLosePower() {
         SimCluster cluster = SimCluster.start(16, THREE);
         Caller caller = cluster.caller();
         for (int round = 0; round < 20; round++) {
@@ -291,7 +291,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aDivergentFollowerIsMatchedWithFewProbes() {
+    void theLeaderRepairsADivergentFollowerLogAfterAtMostThreeRejectedAppends() {
         SimCluster cluster = SimCluster.start(21, THREE);
         Caller caller = cluster.caller();
         SimNode old = cluster.leader();
@@ -347,7 +347,7 @@ class ScenarioTest {
     /** Repeatedly submits ten times the limit of pending calls. Only the excess is rejected, and immediately. */
     @Test
     @Tag("deep")
-    void overloadLosesNeitherTheLeaderNorAcknowledgedWrites() {
+    void overloadCausesNoLeaderChangeAndLosesNoAcknowledgedWrite() {
         SimCluster cluster = SimCluster.start(36, THREE);
         SimNode leader = cluster.leader();
         long term = cluster.term();

@@ -168,7 +168,7 @@ class SimNodesTest {
     }
 
     @Test
-    void aJoiningNodeWithoutShardReplicasConvergesInItsOtherGroups() {
+    void aJoiningNodeThatHostsNoShardCatchesUpInTheGroupsItDoesHost() {
         try (SimNodes sim = SimNodes.builder(1)
                 .nodes(4)
                 .founders(3)
@@ -223,7 +223,7 @@ class SimNodesTest {
     }
 
     @Test
-    void anInterruptEndsEveryKindOfWait() {
+    void anInterruptWakesATaskThatIsSleepingAwaitingAFutureOrWriting() {
         try (SimNodes sim = cluster(1).start()) {
             sim.partition("n1");
             MusterNode node = sim.node("n1");
@@ -249,7 +249,7 @@ class SimNodesTest {
     }
 
     @Test
-    void tasksDoNotRunDuringAPause() {
+    void aNodesTasksDoNotRunWhileTheNodeIsPaused() {
         try (SimNodes sim = cluster(1).start()) {
             Task<Long> task = sleeper(sim.node("n1"), ofMillis(200));
             sim.runFor(ofMillis(100));
@@ -281,7 +281,7 @@ class SimNodesTest {
     }
 
     @Test
-    void theTestThreadRunsTheSchedulerWhileItWaits() throws Exception {
+    void theSimulationAdvancesWhileTheTestThreadWaits() throws Exception {
         try (SimNodes sim = cluster(1).start()) {
             Host host = sim.node("n1").host();
             assertEquals(500, host.await(sleeper(sim.node("n2"), ofMillis(500)).result, ofSeconds(1)));
@@ -338,7 +338,7 @@ class SimNodesTest {
     }
 
     @Test
-    void hooksRunAtEachStartAndOrderlyStop() {
+    void lifecycleHooksRunAtEachNodeStartAndGracefulStop() {
         List<String> calls = new ArrayList<>();
         try (SimNodes sim = cluster(1)
                 .onStart(node -> calls.add("start " + node.config().node().id()))
@@ -358,7 +358,7 @@ class SimNodesTest {
     }
 
     @Test
-    void restoringASnapshotResetsSubscribersWhichThenReceiveLaterEvents() {
+    void aSubscriberIsToldOfASnapshotRestoreAndThenReceivesTheEventsAfterIt() {
         try (SimNodes sim =
                 cluster(1).property("muster.snapshot.entries", "100").start()) {
             for (int i = 0; i < 150; i++) {

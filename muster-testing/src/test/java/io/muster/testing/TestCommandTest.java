@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 
 class TestCommandTest {
     @Test
-    void theCommandNamesTheCallingTest() {
+    void theRerunCommandNamesTheCallingTest() {
         String line = "mvn test -Dsurefire.failIfNoSpecifiedTests=false"
-                + " '-Dtest=TestCommandTest#theCommandNamesTheCallingTest'";
+                + " '-Dtest=TestCommandTest#theRerunCommandNamesTheCallingTest'";
         Supplier<String> deeper = TestCommand::ofCaller;
         assertEquals(line, TestCommand.ofCaller());
         assertEquals(line, deeper.get());

@@ -68,7 +68,7 @@ class WholeNodeTest {
 
     @Test
     @Tag("L3")
-    void aFollowerThatComesBackToAnIdleGroupLearnsWhatIsCommitted() {
+    void aRestartedFollowerLearnsTheCommitIndexWithoutANewWrite() {
         SimCluster cluster = SimCluster.start(42, THREE);
         Caller caller = cluster.caller();
         SimNode leader = cluster.leader();

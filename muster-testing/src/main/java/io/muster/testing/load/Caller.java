@@ -30,8 +30,8 @@ public final class Caller {
     /**
      * Creates a simulated client.
      *
-     * @param oracle checks its results
-     * @param recorder records its history
+     * @param oracle the checker that verifies the results which the client receives
+     * @param recorder records the client's operations for the linearizability check
      * @param number a client number that is unique in the simulation
      */
     public Caller(ClientOracle oracle, Recorder recorder, int number) {
@@ -40,7 +40,7 @@ public final class Caller {
         this.number = number;
     }
 
-    /** A write and its outcome so far. */
+    /** A write request of this simulated client. A test can resend it and check whether it has succeeded. */
     public final class Write {
         private final long serial;
         private final byte[] command;
@@ -102,7 +102,8 @@ public final class Caller {
         }
 
         /**
-         * Returns the outcome of the latest failed attempt.
+         * Returns whether the latest failed attempt to send this write definitely had no effect or has an unknown
+         * outcome.
          *
          * @return the outcome, or null if no attempt has failed
          */
@@ -111,13 +112,13 @@ public final class Caller {
             return known == null ? null : known.outcome();
         }
 
-        /** Returns the exception of the latest failed attempt, or null. */
+        /** Returns the exception of the latest failed attempt to send this write, or null if no attempt has failed. */
         public @Nullable MusterException failure() {
             return failure;
         }
 
         /**
-         * Returns the number of attempts that have completed, successfully or not.
+         * Returns how many attempts to send this write have completed, successfully or not.
          *
          * @return the number of answers received
          */
@@ -125,13 +126,13 @@ public final class Caller {
             return answers;
         }
 
-        /** Returns the value written. */
+        /** Returns the unique value that this write stores under its key. */
         public long value() {
             return serial;
         }
     }
 
-    /** A read and its result. */
+    /** A read request of this simulated client. A test can check whether it has completed and what it returned. */
     public static final class Read {
         private boolean answered;
         private boolean refused;
@@ -143,13 +144,13 @@ public final class Caller {
             this.recorded = recorded;
         }
 
-        /** Returns whether the read was answered. */
+        /** Returns whether this read has completed successfully, so that its value is available. */
         public boolean answered() {
             return answered;
         }
 
         /**
-         * Returns whether the read was refused.
+         * Returns whether this read ended with an error instead of a value.
          *
          * @return true if the read failed
          */

@@ -46,7 +46,10 @@ public final class KeyValue implements SimState {
         return (SimNode node, int group) -> new KeyValue(node.view(group), oracles.get(group));
     }
 
-    /** Encodes a command that sets or removes a key. */
+    /**
+     * Encodes a command that sets {@code key} to {@code serial} if {@code sets} is true, and otherwise removes the key.
+     * {@code padding} zero bytes are appended to enlarge the command.
+     */
     static byte[] command(boolean sets, int key, long serial, int padding) {
         ByteBuffer bytes = ByteBuffer.allocate(COMMAND_BYTES + padding);
         bytes.put(sets ? SET : REMOVE).putInt(key).putLong(serial);

@@ -18,7 +18,10 @@ record ReadLevel(Consistency consistency, long maxMicros) {
      */
     static final ReadLevel NONE = new ReadLevel(Consistency.LINEARIZABLE, 0);
 
-    /** The factor, in percent, by which a staleness bound is widened because a node's clock may run 10% slow. */
+    /**
+     * The age that the result of a bounded-staleness read may have, as a percentage of the requested bound. It exceeds
+     * 100 because a node's clock may run 10% slow.
+     */
     private static final long SLOW_CLOCK_PERCENT = 112;
 
     static ReadLevel draw(SplittableRandom random) {

@@ -28,7 +28,10 @@ final class Requests {
         }
     }
 
-    /** Records that a call failed. {@code definite} means that it can never take effect. */
+    /**
+     * Records in the linearizability history that a call failed. {@code definite} is true if the call can never take
+     * effect. Does nothing if {@code call} is null.
+     */
     static void gaveUp(Recorder.@Nullable Call call, boolean definite) {
         if (call != null) {
             call.failed(definite);

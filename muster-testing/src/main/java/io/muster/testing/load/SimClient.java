@@ -47,7 +47,7 @@ final class SimClient {
     private final ClientSession session = ClientSession.begin();
     private @Nullable Call open;
 
-    /** A call in progress. */
+    /** The state of a read or write that this simulated client has started, kept across its retries. */
     private static final class Call {
         private final long deadline;
         private final int key;

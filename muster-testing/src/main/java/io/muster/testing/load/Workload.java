@@ -89,12 +89,12 @@ public final class Workload {
         }
     }
 
-    /** Stops issuing calls. Calls in progress run to completion. */
+    /** Makes the simulated clients stop sending new requests. Requests in progress run to completion. */
     public void stop() {
         active = false;
     }
 
-    /** Stops issuing calls until {@link #steady} is called. */
+    /** Makes the simulated clients stop sending new requests until {@link #steady} is called. */
     public void suspend() {
         suspended = true;
     }
@@ -120,7 +120,7 @@ public final class Workload {
         return pauses && at >= BUSY_MICROS ? BUSY_MICROS + mix.idleMicros - at : 0;
     }
 
-    /** Returns whether all calls have completed. */
+    /** Returns whether no simulated client has a request in progress. */
     public boolean idle() {
         return clients.stream().noneMatch(SimClient::busy);
     }
@@ -151,7 +151,10 @@ public final class Workload {
         return mix.clients;
     }
 
-    /** Records the time at which a write to a group was acknowledged. */
+    /**
+     * Records the highest log index of a Raft group that has been acknowledged to a client by the simulated time {@code
+     * now}. Bounded-staleness reads are later checked against these records.
+     */
     void acknowledged(int group, long now) {
         TreeMap<Long, Long> level = levels.get(group);
         level.put(now, oracle(group).demanded());
@@ -162,7 +165,10 @@ public final class Workload {
         }
     }
 
-    /** Returns the index of the newest write that was acknowledged before a time. */
+    /**
+     * Returns the highest log index of a Raft group that was acknowledged to a client before the given simulated time,
+     * or 0 if there is none.
+     */
     long acknowledgedBefore(int group, long time) {
         Map.Entry<Long, Long> last = levels.get(group).lowerEntry(time);
         return last == null ? 0 : last.getValue();

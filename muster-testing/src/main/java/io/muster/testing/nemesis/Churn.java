@@ -46,7 +46,7 @@ public final class Churn {
     private final Schedule schedule;
     private final List<PlannedFault> plannedFaults = new ArrayList<>();
 
-    /** Plans all membership changes of a run. */
+    /** Plans the random times at which the simulation requests a membership change or a leadership transfer. */
     public Churn(SimWorld world, Schedule schedule, SplittableRandom random) {
         this.world = world;
         this.schedule = schedule;

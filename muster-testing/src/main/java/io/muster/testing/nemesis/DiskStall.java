@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 
 /** Makes the fsyncs of a node hang, temporarily or until the faults end, even across restarts of its process. */
 final class DiskStall implements Nemesis {
-    /** A stall duration, in microseconds, that exceeds any run. */
+    /** A disk stall duration, in microseconds, that is longer than any simulation and so never ends. */
     private static final long FOREVER = 3_600_000_000L;
 
     @Override

@@ -19,7 +19,7 @@ public interface Nemesis {
     /** Injects the fault once. Returns false if there was no suitable target. */
     boolean strike(SimWorld world, SplittableRandom random);
 
-    /** Chooses a node, running or not, with a bias towards the leader. */
+    /** Chooses a random node, running or not, as the target of a fault. The leader is the most likely choice. */
     static SimNode victim(SimWorld world, SplittableRandom random) {
         SimNode victim = choose(world, random);
         world.trace().mention(victim.index());
@@ -54,7 +54,10 @@ public interface Nemesis {
         return Math.min(max, low + random.nextLong(low));
     }
 
-    /** Returns the index of a random other node, or {@code from} if there is only one node. */
+    /**
+     * Returns a random node index below {@code size} other than {@code from}, or {@code from} if there is only one
+     * node.
+     */
     static int other(int from, int size, SplittableRandom random) {
         return size == 1 ? from : (from + 1 + random.nextInt(size - 1)) % size;
     }

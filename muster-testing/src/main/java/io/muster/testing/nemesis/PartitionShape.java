@@ -8,7 +8,10 @@ enum PartitionShape {
     ISOLATE_ONE("isolate one"),
     /** Splits the nodes into two sides. In the one-way variant, only the traffic from one side is dropped. */
     SPLIT("split"),
-    /** Cuts a random third of the node pairs or, in the one-way variant, of the directed links. */
+    /**
+     * Disconnects each pair of nodes with a probability of 1 in 3. In a one-way partition, each direction is chosen
+     * separately.
+     */
     RANDOM_GRAPH("random graph"),
     /** Connects each node only to its neighbours in a ring or, in the one-way variant, only to its successor. */
     RING("ring"),
@@ -20,7 +23,7 @@ enum PartitionShape {
     /** Cuts the link between two nodes. */
     SINGLE_LINK("single link");
 
-    /** Which directions of the links are cut. */
+    /** Whether a partition cuts links in both directions or only in one, and in which. */
     enum Ways {
         /** Each affected link is cut in both directions. */
         BOTH,
@@ -42,10 +45,11 @@ enum PartitionShape {
     }
 
     /**
-     * Returns a matrix of the links to cut, indexed by sender and then receiver.
+     * Returns the links that a partition of this shape cuts. Element {@code [a][b]} is true if traffic from node {@code
+     * a} to node {@code b} is dropped.
      *
      * @param size the number of nodes, at least 2
-     * @param victim the node that is isolated, forms the bridge or is on the first side, depending on the shape
+     * @param victim the index of the node that the partition targets, such as the node to isolate
      */
     boolean[][] cut(int size, int victim, Ways ways, SplittableRandom random) {
         int other = (victim + 1 + random.nextInt(size - 1)) % size;

@@ -57,7 +57,10 @@ public final class Swarm {
     private final List<SimNode> healthyNodes = new ArrayList<>();
     private boolean active = true;
 
-    /** Chooses and schedules the faults. {@code destroysDisks} allows permanent disk damage. */
+    /**
+     * Chooses a random subset of the fault kinds for one simulation, and plans when each fault is injected. Faults that
+     * corrupt or erase stored data are chosen only if {@code destroysDisks} is true.
+     */
     public Swarm(SimWorld world, Schedule schedule, boolean destroysDisks) {
         this.world = world;
         this.schedule = schedule;

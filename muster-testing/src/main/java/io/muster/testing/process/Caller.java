@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public final class Caller {
     /**
-     * The initial back-off after a failure, which grows to four times this value. Rapid retries would slow down
-     * recovering nodes.
+     * How long a client waits after its first failed request. Further failures double the wait, up to four times this
+     * value. Rapid retries would slow down recovering nodes.
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 

@@ -64,7 +64,7 @@ public final class NodeClient {
     }
 
     /**
-     * Sends GET.
+     * Sends an HTTP GET request to the node, without retrying on failure.
      *
      * @param path path and query, already encoded
      * @return the answer
@@ -74,7 +74,7 @@ public final class NodeClient {
     }
 
     /**
-     * Sends PUT with plain text.
+     * Sends an HTTP PUT request with a plain text body to the node, without retrying on failure.
      *
      * @param path path and query, already encoded
      * @param text the body
@@ -85,7 +85,7 @@ public final class NodeClient {
     }
 
     /**
-     * Sends POST.
+     * Sends an HTTP POST request to the node, without retrying on failure.
      *
      * @param path path and query, already encoded
      * @param type content type

@@ -96,9 +96,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Returns the output file.
+     * Returns the file that collects everything that the node's process prints.
      *
-     * @return the file, with the output of all incarnations
+     * @return the file, which includes the output from before any restart
      */
     public Path output() {
         return output;
@@ -154,9 +154,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Returns the exit code of the last incarnation.
+     * Returns the exit code of the node's most recently started process.
      *
-     * @return exit code, empty while it runs
+     * @return the exit code, or empty if the process is still running or was never started
      */
     public OptionalInt exitCode() {
         Process current = process;
@@ -298,9 +298,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Returns the current position in the output file.
+     * Returns how many bytes the node has printed so far, including output from before any restart.
      *
-     * @return bytes printed by all incarnations so far, for {@link #firstLine(String, long)}
+     * @return a position in the output file, from which {@link #firstLine(String, long)} can search later output
      */
     public long printedBytes() {
         try {
@@ -358,7 +358,7 @@ public final class NodeProcess {
         return new UncheckedIOException("cannot read the output of node " + id, cause);
     }
 
-    /** Returns the end of the output of all incarnations. */
+    /** Returns the last part of what the node has printed, which may include output from before a restart. */
     String tail() {
         return tail(0);
     }

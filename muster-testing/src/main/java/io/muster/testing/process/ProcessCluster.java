@@ -82,7 +82,7 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @param size number of nodes
      * @param directory the directory for the data and output of the nodes
-     * @param command command line of a node, with placeholders
+     * @param command the command line of a node; placeholders such as {@code {id}} are filled in for each node
      * @return the cluster, to be closed
      */
     public static ProcessCluster start(int size, Path directory, List<String> command) {
@@ -90,11 +90,12 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster whose nodes connect directly, for measurements. It has no {@link #links()}.
+     * Starts a cluster whose nodes connect directly instead of through fault-injecting proxies, for performance
+     * measurements. Network faults cannot be injected through {@link #links()}.
      *
      * @param size number of nodes
      * @param directory the directory for the data and output of the nodes
-     * @param command command line of a node, with placeholders
+     * @param command the command line of a node; placeholders such as {@code {id}} are filled in for each node
      * @return the cluster, to be closed
      */
     public static ProcessCluster startWithoutProxies(int size, Path directory, List<String> command) {
@@ -140,7 +141,7 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @param jar an executable jar
      * @param options more options for {@code java}, before {@code -jar}
-     * @return command line with placeholders
+     * @return the command line, with placeholders such as {@code {id}} that the cluster fills in for each node
      */
     public static List<String> javaJar(Path jar, String... options) {
         List<String> command = new ArrayList<>();

@@ -88,19 +88,24 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes are ready, prepares the workloads and starts the callers.
+     * Starts a test run: waits until all nodes are ready, lets each workload create its initial data, and starts the
+     * clients that send requests.
      *
      * @param name the name of the run in the report
      * @param cluster a started cluster
-     * @param load the intensity of the load
-     * @param workloads one or more workloads, over which the callers are spread
+     * @param load the number of clients and their timing
+     * @param workloads one or more workloads, among which the clients are divided
      * @return the run
      */
     public static Run start(String name, ProcessCluster cluster, Load load, List<Workload> workloads) {
         return start(name, cluster, load, workloads, ReadinessWatch.PACE, Leaks.PATIENCE);
     }
 
-    /** Starts a run with a custom readiness probe interval and leak check timeout, for fast tests. */
+    /**
+     * Starts a test run with custom timing, so that a test can finish sooner. {@code pace} is the minimum time between
+     * two checks that a ready node serves reads. {@code patience} is how long the final leak check waits for nodes to
+     * release threads and file descriptors.
+     */
     static Run start(
             String name,
             ProcessCluster cluster,

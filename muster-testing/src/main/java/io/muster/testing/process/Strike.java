@@ -3,9 +3,9 @@ package io.muster.testing.process;
 /** The result of an attempt to inject a fault. */
 public sealed interface Strike {
     /**
-     * The fault occurred.
+     * The result of a fault injection that took effect.
      *
-     * @param what a description of the fault and its evidence
+     * @param what a description of the fault and of the observations that confirm it
      */
     record Happened(String what) implements Strike {}
 

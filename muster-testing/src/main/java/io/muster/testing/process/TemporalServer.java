@@ -75,7 +75,7 @@ public final class TemporalServer implements AutoCloseable {
         }
     }
 
-    /** {@return the value for {@code muster.temporal.target}} */
+    /** {@return the host and port of this server, as the property {@code muster.temporal.target} expects them} */
     public String target() {
         return "127.0.0.1:" + port.number();
     }

@@ -2,7 +2,7 @@ package io.muster.testing.process;
 
 /** The meaning of a response for its caller. */
 public enum Verdict {
-    /** The request took effect once. */
+    /** The request succeeded and took effect exactly once. */
     OK,
     /**
      * The application rejected the request with a 4xx status. Whether that is acceptable is up to the workload that

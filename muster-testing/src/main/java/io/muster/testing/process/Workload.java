@@ -31,7 +31,8 @@ public interface Workload {
     void step(Caller caller);
 
     /**
-     * Compares the recorded responses with the final state. All nodes are healthy and the callers have stopped.
+     * Checks that the cluster's final state agrees with the responses that this workload received. Called when all
+     * nodes are healthy and the test's clients have stopped.
      *
      * @param cluster the cluster to query
      * @throws AssertionError if an acknowledged write is lost or duplicated, or the state is otherwise wrong
@@ -52,10 +53,10 @@ public interface Workload {
     }
 
     /**
-     * Returns the history, if the workload records one. The run saves it next to the nodes' output, whether it passes
-     * or fails.
+     * Returns the client operations that this workload has recorded. They are saved to a file next to the nodes'
+     * output, whether the test passes or fails.
      *
-     * @return all calls so far
+     * @return all operations so far, or empty (the default) if this workload does not record them
      */
     default Optional<History> history() {
         return Optional.empty();

@@ -33,7 +33,7 @@ final class Connection {
         }
     }
 
-    /** Resets both sockets. */
+    /** Aborts this proxied connection by sending a TCP reset to both the client and the target. */
     void reset() {
         close(true);
     }

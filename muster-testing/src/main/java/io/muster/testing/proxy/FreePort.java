@@ -25,8 +25,8 @@ public final class FreePort implements AutoCloseable {
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
     /**
-     * Holds the shared lock file. It is never closed, because closing any channel of a file releases all locks that
-     * this JVM holds on it.
+     * Holds the file whose locks reserve ports across JVMs. The file is never closed, because closing any channel of a
+     * file releases all locks that this JVM holds on it.
      */
     private static final class Common {
         static final FileChannel FILE = open();

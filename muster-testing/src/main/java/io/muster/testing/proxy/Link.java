@@ -51,7 +51,10 @@ public final class Link {
         return name;
     }
 
-    /** Sets the proxy that accepts the connections of this direction. */
+    /**
+     * Sets the proxy through which this link's sender connects to its receiver. The link uses that proxy to refuse new
+     * connections and to accept them again.
+     */
     void entrance(TcpProxy proxy) {
         entrance = proxy;
     }
@@ -109,8 +112,9 @@ public final class Link {
     }
 
     /**
-     * Passes a number of bytes, sends the last one separately and then resets its connection, so that the receiver is
-     * left with a partial frame. This happens once.
+     * Arranges for one connection to be reset after the given number of further bytes, so that the receiver is left
+     * with a partial frame. The last of these bytes is sent separately, and the connection that carries it is the one
+     * that is reset.
      *
      * @param bytes number of bytes that still pass in this direction
      */
@@ -242,7 +246,7 @@ public final class Link {
         return cutIn < 0 ? bytes : (int) Math.min(bytes, cutIn);
     }
 
-    /** Counts forwarded bytes. Requires the lock. */
+    /** Adds to the count of bytes that this link has forwarded to the receiver. The caller must hold {@link #lock}. */
     void passed(int bytes) {
         passed += bytes;
         if (cutIn > 0) {
@@ -250,18 +254,26 @@ public final class Link {
         }
     }
 
-    /** Records that the cut planned by {@link #cutAfter} is being carried out. Requires the lock. */
+    /**
+     * Counts the connection reset that {@link #cutAfter} requested, and clears the request so that it fires only once.
+     * The caller must hold {@link #lock}.
+     */
     void cut() {
         cutIn = -1;
         cuts++;
     }
 
-    /** Counts discarded bytes. Requires the lock. */
+    /**
+     * Adds to the count of bytes that an injected fault has discarded on this link. The caller must hold {@link #lock}.
+     */
     void vanished(int bytes) {
         vanished += bytes;
     }
 
-    /** Counts bytes that were received while the link is on hold. Requires the lock. */
+    /**
+     * Adds to the count of bytes that arrived while an injected fault had suspended forwarding. The caller must hold
+     * {@link #lock}.
+     */
     void held(int bytes) {
         held += bytes;
     }

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pump {
     private static final int CHUNK_BYTES = 16 << 10;
-    /** The capacity of the queue. Further bytes stay in the sender's socket buffers, as on a real network. */
+    /**
+     * The number of bytes that the proxy buffers for one direction of a connection before it stops reading. Further
+     * bytes stay in the sender's socket buffers, as on a real network.
+     */
     private static final int QUEUE_BYTES = 256 << 10;
 
-    /** Bytes with the time of their arrival. */
+    /** Bytes that were read from the sender and wait to be forwarded, with the time at which they arrived. */
     private static final class Chunk {
         final byte[] bytes;
         final long arrived = System.nanoTime();
@@ -49,7 +52,7 @@ final class Pump {
      * open.
      */
     private boolean halfClosed;
-    /** Whether bytes were discarded, so that the stream has a gap. */
+    /** Whether an injected fault has discarded bytes, leaving a gap in the TCP stream to the receiver. */
     private boolean torn;
 
     private boolean closed;
@@ -67,12 +70,15 @@ final class Pump {
         Thread.ofVirtual().name("proxy-write " + link.name()).start(this::write);
     }
 
-    /** Returns whether bytes of this stream were discarded. The caller must hold the lock of the {@link Link}. */
+    /**
+     * Returns whether an injected fault has discarded bytes, leaving a gap in the TCP stream to the receiver. The
+     * caller must hold the lock of the {@link Link}.
+     */
     boolean torn() {
         return torn;
     }
 
-    /** Returns the number of queued bytes. Requires the link's lock. */
+    /** Returns the number of bytes received but not yet forwarded. The caller must hold the link's lock. */
     int waiting() {
         return queued;
     }

@@ -13,11 +13,11 @@ import java.time.Duration;
 record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) {
     /** How a link treats the bytes that enter it. */
     enum Flow {
-        /** Bytes are forwarded. */
+        /** The proxy forwards the bytes that it receives to their destination. */
         PASS,
-        /** Bytes are queued until the link heals. */
+        /** The proxy queues the bytes that it receives, and forwards them only when the test ends the fault. */
         HOLD,
-        /** Bytes are discarded. */
+        /** The proxy silently discards the bytes that it receives, like a firewall that drops packets. */
         VANISH
     }
 
@@ -45,12 +45,19 @@ record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) 
         return new Shape(flow, delayNanos, jitterNanos, rate);
     }
 
-    /** Returns when bytes may be forwarded, given their arrival time and a random fraction in [0, 1). */
+    /**
+     * Returns the earliest time at which the proxy may forward bytes that arrived at {@code arrivedNanos}. {@code
+     * jitterFraction} is a random number in [0, 1) that selects how much of the maximum jitter is added to the fixed
+     * delay.
+     */
     long due(long arrivedNanos, double jitterFraction) {
         return arrivedNanos + delayNanos + (long) (jitterNanos * jitterFraction);
     }
 
-    /** Returns a chunk size that lets a throttled link send steadily instead of in bursts. */
+    /**
+     * Returns how many of the given bytes to forward in one write. Without a bandwidth limit, that is all of them. With
+     * a limit, writes are kept small so that the link sends steadily instead of in bursts.
+     */
     int chunk(int bytes) {
         if (bytesPerSecond == 0) {
             return bytes;

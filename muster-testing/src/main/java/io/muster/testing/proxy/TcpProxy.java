@@ -25,7 +25,10 @@ public final class TcpProxy implements AutoCloseable {
     private final Link forth;
     private final Link back;
     private final Object guard = new Object();
-    /** Connections accepted while the link was blocked. Guarded by {@code guard}. */
+    /**
+     * The client connections that were accepted while a fault blocked traffic, and are left unanswered. Guarded by
+     * {@code guard}.
+     */
     private final List<Socket> hanging = new ArrayList<>();
     /** The server socket and its thread, or null while connections are refused. Guarded by {@code guard}. */
     private @Nullable Listening listening;

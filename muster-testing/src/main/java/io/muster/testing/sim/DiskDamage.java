@@ -47,7 +47,7 @@ public final class DiskDamage {
         return demand(file).size();
     }
 
-    /** Flips one bit, numbered from 0, of the byte at a file offset. */
+    /** Corrupts a file by flipping bit number {@code bit}, from 0 to 7, of the byte at offset {@code position}. */
     public void flip(String file, int position, int bit) {
         counts.add("disk: bits flipped");
         demand(file).flip(position, bit);
@@ -59,7 +59,10 @@ public final class DiskDamage {
         demand(file).makeUnreadable(position);
     }
 
-    /** Moves a completed write to the given file and offset, leaving zeros in its place. */
+    /**
+     * Simulates a misdirected write. Copies the bytes of a completed write to the given file and offset, and zeroes
+     * their original location.
+     */
     public void misplace(Place write, String file, int position) {
         counts.add("disk: writes misdirected");
         SimFile from = demand(write.file);

@@ -19,7 +19,7 @@ public final class DiskFaults {
         PAGES_WRITTEN
     }
 
-    /** Why a write ends before its last byte. */
+    /** The error that a simulated disk reports after it has stored only part of a write. */
     public enum WriteFailure {
         /** The write fails because the disk is full or the quota is exhausted. */
         NO_SPACE,

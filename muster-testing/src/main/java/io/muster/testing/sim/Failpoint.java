@@ -11,134 +11,142 @@ import java.nio.ByteBuffer;
  * a node crashed there.
  */
 public enum Failpoint {
-    /** The file {@code node.id}, which records the owner of the data directory, is created under a temporary name. */
+    /**
+     * The crash point before the file {@code node.id}, which records the owner of the data directory, is created under
+     * a temporary name.
+     */
     CREATE_IDENTITY,
-    /** The file {@code node.id}, which records the owner of the data directory, is written. */
+    /** The crash point before the file {@code node.id}, which records the owner of the data directory, is written. */
     WRITE_IDENTITY,
-    /** The file {@code node.id}, which records the owner of the data directory, is fsynced. */
+    /** The crash point before the file {@code node.id}, which records the owner of the data directory, is fsynced. */
     FORCE_IDENTITY,
     /**
-     * The file {@code node.id}, which records the owner of the data directory, is renamed from its temporary to its
-     * final name.
+     * The crash point before the file {@code node.id}, which records the owner of the data directory, is renamed from
+     * its temporary to its final name.
      */
     RENAME_IDENTITY,
-    /** The file {@code node.id}, which records the owner of the data directory, is read. */
+    /** The crash point before the file {@code node.id}, which records the owner of the data directory, is read. */
     READ_IDENTITY,
-    /** The node's metadata file is created under a temporary name. */
+    /** The crash point before the node's metadata file is created under a temporary name. */
     CREATE_DIARY,
-    /** A page of the node's metadata file is written. */
+    /** The crash point before a page of the node's metadata file is written. */
     WRITE_DIARY,
-    /** The node's metadata file is fsynced. */
+    /** The crash point before the node's metadata file is fsynced. */
     FORCE_DIARY,
-    /** The node's metadata file is renamed to its final name. */
+    /** The crash point before the node's metadata file is renamed to its final name. */
     RENAME_DIARY,
-    /** The node's metadata file is read. */
+    /** The crash point before the node's metadata file is read. */
     READ_DIARY,
-    /** A log segment is created under a temporary name. */
+    /** The crash point before a log segment is created under a temporary name. */
     CREATE_SEGMENT,
-    /** The header of a new segment is written. */
+    /** The crash point before the header of a new log segment file is written. */
     WRITE_HEADER,
-    /** A new log segment file is fsynced before it is renamed to its final name. */
+    /** The crash point before a new log segment file is fsynced under its temporary name. */
     FORCE_SEGMENT,
-    /** A segment is renamed to its final name. */
+    /** The crash point before a new log segment file is renamed from its temporary to its final name. */
     RENAME_SEGMENT,
-    /** A segment is read: by recovery, or for a follower that is behind. */
+    /** The crash point before a log segment file is read, during recovery or for a lagging follower. */
     READ_SEGMENT,
-    /** A batch of records is written. */
+    /** The crash point before a batch of records is appended to the log. */
     WRITE_BATCH,
-    /** A batch of records is fsynced. */
+    /** The crash point before a batch of records that was appended to the log is fsynced. */
     FORCE_BATCH,
-    /** The footer of a finished segment is written. */
+    /** The crash point before the footer that ends a log segment file is written. */
     WRITE_FOOTER,
-    /** A file is deleted because it is unfinished, obsolete or discarded by recovery. */
+    /** The crash point before a file is deleted because it is unfinished, obsolete or discarded by recovery. */
     DELETE_FILE,
-    /** A compaction record is written. */
+    /** The crash point before the log records that a Raft group's oldest entries are discarded. */
     COMPACT_LOG,
-    /** An obsolete segment is renamed for reuse. */
+    /** The crash point before an obsolete log segment file is renamed for reuse as a new segment. */
     RECYCLE_SEGMENT,
-    /** A recycled segment is overwritten with zeros. */
+    /** The crash point before an obsolete log segment file is overwritten with zeros for reuse. */
     CLEAR_SEGMENT,
-    /** The log directory is fsynced. */
+    /** The crash point before the log directory is fsynced. */
     FORCE_LOG_DIRECTORY,
-    /** The data directory is fsynced. */
+    /** The crash point before the data directory is fsynced. */
     FORCE_DATA_DIRECTORY,
-    /** Entries are sent to a follower. */
+    /** The crash point before entries are sent to a follower. */
     SEND_APPEND,
-    /** An append is acknowledged or rejected. */
+    /** The crash point before a follower sends its reply to an AppendEntries request. */
     SEND_APPEND_REPLY,
-    /** A pre-vote request is sent. */
+    /** The crash point before a pre-vote request is sent. */
     SEND_PRE_VOTE,
-    /** A pre-vote reply is sent. */
+    /** The crash point before a pre-vote reply is sent. */
     SEND_PRE_VOTE_REPLY,
-    /** A vote request is sent. */
+    /** The crash point before a vote request is sent. */
     SEND_VOTE,
-    /** A vote reply is sent. */
+    /** The crash point before a vote reply is sent. */
     SEND_VOTE_REPLY,
-    /** A heartbeat is sent. */
+    /** The crash point before a heartbeat is sent. */
     SEND_HEARTBEAT,
-    /** A heartbeat reply is sent. */
+    /** The crash point before a heartbeat reply is sent. */
     SEND_HEARTBEAT_REPLY,
-    /** A leader offers a snapshot. */
+    /** The crash point before a leader tells a lagging follower to download a snapshot. */
     SEND_SNAPSHOT_OFFER,
-    /** A leader tells its successor to campaign. */
+    /** The crash point before a leader tells its successor to campaign. */
     SEND_TIMEOUT_NOW,
-    /** A follower asks the leader for a read index. */
+    /** The crash point before a follower asks the leader for a read index. */
     SEND_READ_INDEX,
-    /** The leader replies with a read index. */
+    /** The crash point before the leader replies with a read index. */
     SEND_READ_INDEX_REPLY,
-    /** A write is forwarded to the leader. */
+    /** The crash point before a write is forwarded to the leader. */
     SEND_PROPOSE,
-    /** The leader answers a forwarded write. */
+    /** The crash point before the leader answers a forwarded write. */
     SEND_REPLY,
-    /** The result of a read or write is about to be returned to the client. */
+    /** The crash point before the result of a read or write is returned to the client. */
     ANSWER_CALLER,
-    /** Work was queued for the event loop. */
+    /** The crash point just after work is queued for the node's event loop. */
     HAND_TO_LOOP,
-    /** The event loop starts an iteration. */
+    /** The crash point at the start of each iteration of the node's event loop. */
     TURN_OF_LOOP,
-    /** Work was queued for the log thread. */
+    /** The crash point just after work is queued for the thread that writes the log. */
     HAND_TO_LOG,
-    /** The log thread starts an iteration. */
+    /** The crash point at the start of each loop iteration of the thread that writes the log. */
     TURN_OF_LOG,
-    /** Committed entries were queued for the applier. */
+    /** The crash point just after committed entries are queued for the thread that applies them. */
     HAND_TO_APPLIER,
-    /** The applier starts an iteration. */
+    /** The crash point at the start of each loop iteration of the thread that applies committed entries. */
     TURN_OF_APPLIER,
-    /** The state machine is about to apply a command. */
+    /** The crash point before the state machine applies a command. */
     APPLY_COMMAND,
-    /** Work was queued for the snapshot transfer thread. */
+    /** The crash point just after work is queued for the thread that transfers snapshots. */
     HAND_TO_COURIER,
-    /** The snapshot transfer thread starts an iteration. */
+    /** The crash point at the start of each loop iteration of the thread that transfers snapshots. */
     TURN_OF_COURIER,
-    /** The background thread was notified that the log has started a new segment. */
+    /** The crash point just after the log maintenance thread is told that the log has started a new segment. */
     HAND_TO_HOUSEKEEPER,
-    /** The background thread starts an iteration. */
+    /** The crash point at the start of each loop iteration of the log maintenance thread. */
     TURN_OF_HOUSEKEEPER,
-    /** A local or downloaded snapshot is created under a temporary name. */
+    /** The crash point before a local or downloaded snapshot is created under a temporary name. */
     CREATE_SNAPSHOT,
-    /** A chunk of a snapshot of this node's state is written. */
+    /** The crash point before a chunk of a snapshot of this node's state is written. */
     WRITE_SNAPSHOT,
-    /** A local snapshot is fsynced. */
+    /** The crash point before a snapshot that this node took of its own state is fsynced. */
     FORCE_SNAPSHOT,
-    /** A local snapshot is renamed to its final name. */
+    /** The crash point before a snapshot that this node took of its own state is renamed to its final name. */
     RENAME_SNAPSHOT,
-    /** A chunk of a snapshot that another node sends is written. */
+    /** The crash point before a chunk of a snapshot downloaded from another node is written to disk. */
     WRITE_INSTALL,
-    /** A downloaded snapshot is fsynced. */
+    /** The crash point before a downloaded snapshot is fsynced. */
     FORCE_INSTALL,
-    /** A downloaded snapshot is renamed to its final name. */
+    /** The crash point before a downloaded snapshot is renamed to its final name. */
     RENAME_INSTALL,
-    /** The snapshot directory is fsynced. */
+    /** The crash point before the snapshot directory is fsynced. */
     FORCE_SNAPSHOT_DIRECTORY,
-    /** A snapshot is read to restore the state, to serve another node or to resume a download. */
+    /**
+     * The crash point before a snapshot is read to restore the state, to serve another node or to resume a download.
+     */
     READ_SNAPSHOT,
-    /** A superseded or abandoned snapshot is deleted. */
+    /** The crash point before a superseded or abandoned snapshot is deleted. */
     DELETE_SNAPSHOT,
-    /** A snapshot chunk is requested. */
+    /** The crash point before a node asks another node for a chunk of a snapshot. */
     SEND_SNAPSHOT_ASK,
-    /** A snapshot chunk is sent, or a reply that the snapshot no longer exists. */
+    /**
+     * The crash point before a node answers a request for a snapshot chunk, either with the chunk or by reporting that
+     * the snapshot no longer exists.
+     */
     SEND_SNAPSHOT_PIECE,
-    /** A follower announces which snapshot it can serve. */
+    /** The crash point before a follower reports which snapshot other nodes can download from it. */
     SEND_SNAPSHOT_HELD;
 
     private static final int FOOTER = 0x4D534654;
@@ -147,7 +155,7 @@ public enum Failpoint {
     private final String hits = "failpoint hit: " + label;
     private final String crashes = "failpoint crashed: " + label;
 
-    /** Returns the display name, such as {@code force batch}. */
+    /** Returns the name of this constant as reports show it: in lower case, with spaces for underscores. */
     public String label() {
         return label;
     }
@@ -188,7 +196,7 @@ public enum Failpoint {
         };
     }
 
-    /** Returns whether the file is the node's identity or metadata file. */
+    /** Returns whether the file is one that describes the node itself: {@code node.id} or {@code node.diary}. */
     private static boolean ofNode(String file) {
         return file.startsWith("node.");
     }
@@ -201,7 +209,7 @@ public enum Failpoint {
         return file.startsWith("snap/");
     }
 
-    /** Returns whether the file is a snapshot download. */
+    /** Returns whether the file holds a snapshot that is still being downloaded from another node. */
     private static boolean install(String file) {
         return file.endsWith(".part");
     }
@@ -248,7 +256,7 @@ public enum Failpoint {
         return unfinished(file) ? WRITE_HEADER : WRITE_BATCH;
     }
 
-    /** Returns whether the bytes are a segment footer. */
+    /** Returns whether the bytes about to be written are the footer that ends a log segment file. */
     static boolean footer(ByteBuffer bytes) {
         return bytes.remaining() >= Integer.BYTES && bytes.getInt(bytes.position()) == FOOTER;
     }

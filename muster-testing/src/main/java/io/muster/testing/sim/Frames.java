@@ -30,7 +30,10 @@ public final class Frames {
         return FrameCodec.kindOf(ByteBuffer.wrap(frame)).family() == FrameKind.Family.MESSAGE;
     }
 
-    /** Decodes the Raft message in a frame, given the node keys of sender and receiver and the receiver's term. */
+    /**
+     * Decodes the Raft message in a frame. {@code from} and {@code to} are the numeric identifiers of the sender and
+     * the receiver, and {@code ownTerm} is the receiver's current term.
+     */
     public static Message message(byte[] frame, long from, long to, long ownTerm) {
         return message(frame, from, to, FrameLimits.DEFAULT.withOwnTerm(ownTerm));
     }

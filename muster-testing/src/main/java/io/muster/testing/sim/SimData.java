@@ -23,9 +23,9 @@ public final class SimData {
     public record Backup(SimDisk.Image image, List<Journal> journals) {}
 
     /**
-     * The size limit, in bytes, of member metadata that holds only a node id, as in the cluster's initial
-     * configuration. The cluster later adds the member's address and the unique id of its data directory. The metadata
-     * is then longer than this limit.
+     * The largest size, in bytes, of a member's metadata while it holds only the node id, as in the cluster's initial
+     * configuration. Larger metadata shows that the cluster has since recorded the member's address and the unique id
+     * of its data directory.
      */
     private static final int UNNAMED_BYTES_MAX = 12;
 
@@ -93,7 +93,7 @@ public final class SimData {
                 });
     }
 
-    /** Empties the directory of a node that is down. */
+    /** Erases everything in the node's data directory. The node must be stopped. */
     public void wipe() {
         node.disk().wipe();
         node.note("its data directory is wiped");
@@ -102,13 +102,16 @@ public final class SimData {
                 replica.journal().become(new Journal(replica.group().committed())));
     }
 
-    /** Wipes a stopped, removed node and configures it to join as a new member. */
+    /**
+     * Erases the node's data and configures the node to join the cluster as a new member. The node must be stopped and
+     * already removed from the cluster.
+     */
     public void renew() {
         wipe();
         node.world().joins(node);
     }
 
-    /** Copies the directory of a node that is down. */
+    /** Returns a copy of the node's data directory for a later {@code restore}. The node must be stopped. */
     public Backup backup() {
         return new Backup(
                 node.disk().snapshot(),

@@ -28,7 +28,7 @@ public final class SimDisk implements LogDevice {
         NONE,
         /** In the crash, each unsynced disk operation is randomly kept, lost or partly written. */
         RANDOM,
-        /** All unsynced operations are lost. */
+        /** The crash loses all disk operations that were not fsynced. */
         ALL
     }
 
@@ -165,7 +165,7 @@ public final class SimDisk implements LogDevice {
         return refusal(what);
     }
 
-    /** Returns the files by name, as a process sees them. */
+    /** Returns the files on this disk by name, reflecting creations, renames and deletions not yet fsynced. */
     Map<String, SimFile> files() {
         return names;
     }
@@ -175,7 +175,10 @@ public final class SimDisk implements LogDevice {
         return epoch;
     }
 
-    /** Applies the effect of a crash to the unsynced operations. */
+    /**
+     * Simulates the effect of a crash on this disk. {@code loss} decides whether the operations that were not fsynced
+     * are all kept, all lost, or kept at random.
+     */
     public void stop(Loss loss) {
         crashCountdown = -1;
         if (loss == Loss.NONE) {

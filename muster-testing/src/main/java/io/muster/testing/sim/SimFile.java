@@ -192,7 +192,7 @@ final class SimFile {
         unreadable.set(position / SECTOR);
     }
 
-    /** Returns the durable content of a range. */
+    /** Returns the given byte range as it is stored on disk, ignoring writes that have not been fsynced. */
     byte[] stored(int position, int bytes) {
         return Arrays.copyOfRange(stored, position, position + bytes);
     }

@@ -65,7 +65,7 @@ public final class SimGroup {
         return committed;
     }
 
-    /** Returns the invariant checkers that run after each step. */
+    /** Returns the checkers that verify the safety invariants of this Raft group while the simulation runs. */
     public Checkers checkers() {
         return checkers;
     }

@@ -17,10 +17,11 @@ public final class SimHost {
     private SimHost() {}
 
     /**
-     * Starts a production node on a stopped machine. Must not be called from a scheduler event.
+     * Starts a real Muster node on a simulated machine that is down. Must not be called from an action that the
+     * simulator's scheduler is running.
      *
-     * @param groups the handler of each group, by name
-     * @param schema the fingerprint of all command types
+     * @param groups the state machine of each Raft group, by group name
+     * @param schema a hash that identifies the application's command types
      * @throws MusterException if the node refuses to start
      */
     public static RunningNode start(
@@ -51,10 +52,10 @@ public final class SimHost {
     }
 
     /**
-     * Returns whether the calling thread is a task of a simulated node.
+     * Returns whether the calling thread is a task, that is, a thread that the simulator runs for a node.
      *
-     * @return false on the test's thread and on foreign threads
-     * @throws SimCrash if it is a task whose process has ended
+     * @return false on the test's thread and on any other thread that the simulator did not start
+     * @throws SimCrash if the calling thread belongs to a simulated process that has ended
      */
     public static boolean onTask() {
         SimTask task = SimTask.current();

@@ -2,7 +2,10 @@ package io.muster.testing.sim;
 
 /** One direction between two simulated nodes, with its current faults. */
 final class SimLink {
-    /** One direction of one connection, in which frames queue behind those in flight. */
+    /**
+     * The transmission state of one direction of a simulated connection: how many frames are in flight, when the next
+     * one can be sent, and when the last one arrives.
+     */
     static final class Stream {
         long freeAt;
         long lastArrival;

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  * connection.
  */
 public final class SimNetwork {
-    /** A node as the network sees it. */
+    /** The interface through which the simulated network queries a node's state and delivers frames to it. */
     public interface Station {
         /** Returns whether the node is running. */
         boolean running();
@@ -21,7 +21,10 @@ public final class SimNetwork {
         /** Returns whether the node is paused. */
         boolean still();
 
-        /** Delivers a frame from the node with index {@code from} on lane {@link #CONTROL} or {@link #BULK}. */
+        /**
+         * Delivers a frame from the node with index {@code from} to this node. {@code lane} tells which of their two
+         * connections carried it: {@link #CONTROL} or {@link #BULK}.
+         */
         void frame(int from, int lane, byte[] frame);
 
         /** Delivers the first bytes of a frame whose connection broke during its transmission. */
@@ -46,9 +49,12 @@ public final class SimNetwork {
         boolean passes(int from, int to, byte[] frame);
     }
 
-    /** The lane (connection) that carries Raft messages. */
+    /** Selects the connection that carries Raft messages, one of the two between each pair of nodes. */
     public static final int CONTROL = 0;
-    /** The lane (connection) that carries forwarded calls, their replies and snapshots. */
+    /**
+     * Selects the connection that carries forwarded client requests, their replies and snapshots, one of the two
+     * between each pair of nodes.
+     */
     public static final int BULK = 1;
 
     static final int LANES = 2;
@@ -181,7 +187,10 @@ public final class SimNetwork {
         }
     }
 
-    /** Resets the connection between two nodes on lane {@link #CONTROL} or {@link #BULK}. */
+    /**
+     * Resets one of the two connections between the nodes with indexes {@code a} and {@code b}. {@code lane} selects
+     * the connection: {@link #CONTROL} or {@link #BULK}.
+     */
     public void reset(int a, int b, int lane) {
         if (pairs[lane][a][b].connected) {
             notes.reset(a, b, lane);
@@ -212,7 +221,7 @@ public final class SimNetwork {
         return links[from][to].cut;
     }
 
-    /** Connects a node that has started. */
+    /** Opens connections between a node that has just started, given by its index, and all other nodes. */
     public void started(int node) {
         for (int other = 0; other < stations.size(); other++) {
             if (other != node) {
@@ -289,7 +298,13 @@ public final class SimNetwork {
         });
     }
 
-    /** Sends a frame, which must not be modified afterwards. Returns false if the link is at capacity. */
+    /**
+     * Sends a frame between two nodes, given by index, on the connection that {@code lane} selects. The frame must not
+     * be modified afterwards.
+     *
+     * <p>Returns false without sending if too many frames are already in flight on that connection. Otherwise returns
+     * true, even if a fault drops the frame.
+     */
     public boolean send(int from, int to, int lane, byte[] frame) {
         framesSent++;
         SimLink link = links[from][to];

@@ -63,7 +63,7 @@ public final class SimNode {
         return index;
     }
 
-    /** Returns the node key. */
+    /** Returns the number that identifies this node in Raft messages. It is derived from the node's name. */
     public long key() {
         return key;
     }
@@ -87,7 +87,7 @@ public final class SimNode {
         return incarnation;
     }
 
-    /** Returns the last known state of the first group's replica, even if the node is down. */
+    /** Returns the last known Raft status of this node in the simulation's first group, even if the node is down. */
     public Status status() {
         return replicas.get(0).status();
     }
@@ -123,7 +123,10 @@ public final class SimNode {
         return slowness;
     }
 
-    /** Returns the last disk error that prevented a start or ended the log thread, or an empty string. */
+    /**
+     * Returns the message of the last disk error that kept this node from starting or stopped its log writer thread.
+     * Returns an empty string if there was none.
+     */
     public String trouble() {
         return lastDiskError;
     }
@@ -153,7 +156,7 @@ public final class SimNode {
     }
 
     /**
-     * Returns the production node that runs on this machine.
+     * Returns the real Muster node that runs on this simulated machine.
      *
      * @return the node, or null while it is down
      */

@@ -90,7 +90,7 @@ public record SimOptions(
                 nodes, groups, tickMicros, timing, bounds, segmentBytes, sessionMillis, snapshotEntries, pace, witness);
     }
 
-    /** Returns a copy with the given idle timeout of sessions. */
+    /** Returns a copy of these options in which client sessions expire after the given idle time. */
     public SimOptions withSessionMillis(long millis) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, millis, snapshotEntries, pace, witness);
@@ -102,13 +102,16 @@ public record SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, sessionMillis, entries, pace, witness);
     }
 
-    /** Returns a copy in which the given node, numbered from 1, is a witness; 0 means none. */
+    /**
+     * Returns a copy of these options in which one node is a witness, which votes but has no state machine. {@code
+     * number} identifies that node, counting from 1; 0 means no witness.
+     */
     public SimOptions withWitness(int number) {
         return new SimOptions(
                 nodes, groups, tickMicros, timing, limits, segmentBytes, sessionMillis, snapshotEntries, pace, number);
     }
 
-    /** Returns whether the node is the witness. */
+    /** Returns whether these options make the node a witness, which votes but has no state machine. */
     public boolean isWitness(SimNode node) {
         return node.index() + 1 == witness;
     }

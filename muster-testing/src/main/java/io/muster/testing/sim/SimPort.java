@@ -11,7 +11,10 @@ final class SimPort implements SimNetwork.Station {
         this.node = node;
     }
 
-    /** Sends a frame. Returns false if the link is at capacity. */
+    /**
+     * Sends a frame to the node with index {@code to}, on the connection that {@code lane} selects. Returns false
+     * without sending if too many frames are already in flight on that connection.
+     */
     boolean send(int to, int lane, byte[] frame) {
         node.world().trace().mix(Arrays.hashCode(frame));
         return node.world().network().send(node.index(), to, lane, frame);

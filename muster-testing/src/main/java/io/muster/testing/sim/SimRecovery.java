@@ -38,7 +38,8 @@ public final class SimRecovery {
     }
 
     /**
-     * Crashes and wipes all nodes, and configures a backup for their next starts.
+     * Simulates disaster recovery from a backup. Crashes all nodes, erases their data, and configures them to restore
+     * the backup when they next start.
      *
      * @param backup a backup of the present cluster
      */
@@ -50,7 +51,8 @@ public final class SimRecovery {
     }
 
     /**
-     * Crashes all nodes, makes a new cluster of the data of one, and wipes the others.
+     * Simulates disaster recovery from one surviving node. Crashes all nodes, turns the survivor's data into a new
+     * cluster, and erases the data of the other nodes.
      *
      * @param survivor the node that keeps its data
      */

@@ -71,7 +71,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     /**
-     * Starts the production node.
+     * Starts a real Muster node in this simulated process, with the simulation's configuration and state machines.
      *
      * @throws io.muster.MusterException if it refuses to start
      */
@@ -83,7 +83,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         boot(node.world().config(node), handlers, 0);
     }
 
-    /** Starts the production node with the given configuration and state machines. */
+    /** Starts a real Muster node in this simulated process, with the given configuration and state machines. */
     void boot(MusterConfig config, Map<String, CommandHandler> handlers, long schema) {
         running = new RuntimeFactory(this).start(config, handlers, node.world().kinds(), schema, Storage.STANDARD);
     }
@@ -300,7 +300,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
     }
 
-    /** Wakes all workers after a pause or a disk stall. */
+    /** Lets all simulated threads of the node continue after a node pause or a disk stall. */
     void wakeAll() {
         for (SimWorker worker : workers) {
             worker.again();
@@ -308,7 +308,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         tasks.unpause();
     }
 
-    /** Returns the log worker if it is about to process pending writes, otherwise null. */
+    /** Returns the simulated thread that writes the log if it is about to process pending writes, or else null. */
     @Nullable
     SimWorker busyLog() {
         SimOptions.Pace pace = node.world().options().pace();
@@ -339,7 +339,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         }
     }
 
-    /** Returns whether the event loop has ended. */
+    /** Returns whether the node's event loop was started in this simulated process and has since terminated. */
     boolean over() {
         return loop != null && !loop.alive();
     }

@@ -64,7 +64,10 @@ public final class SimScheduler implements InstantSource {
         end = time;
     }
 
-    /** Fails if a time limit is set and either it has passed or the thread was interrupted. */
+    /**
+     * Throws {@code AssertionError} if the simulation has passed its limit on simulated time or the calling thread was
+     * interrupted. Does nothing if no limit is set.
+     */
     public void demandTimeLeft() {
         if (end != Long.MAX_VALUE && (now > end || Thread.currentThread().isInterrupted())) {
             throw new AssertionError("this simulation has exceeded its time limit");

@@ -16,7 +16,7 @@ public interface SimState extends CommandHandler {
     /** Creates a new, empty state machine each time a simulated node starts. */
     @FunctionalInterface
     interface Factory {
-        /** Creates the empty state machine of a node for a group, numbered from 0. */
+        /** Creates an empty state machine for a node's replica of the Raft group with the given zero-based index. */
         SimState fresh(SimNode node, int group);
     }
 }

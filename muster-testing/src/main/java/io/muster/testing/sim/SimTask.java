@@ -44,7 +44,7 @@ final class SimTask extends Thread {
         setDaemon(true);
     }
 
-    /** Returns the calling thread if it is a task, otherwise null. */
+    /** Returns the calling thread if the simulator runs it for a simulated node, or else null. */
     static @Nullable SimTask current() {
         return Thread.currentThread() instanceof SimTask task ? task : null;
     }
@@ -73,14 +73,17 @@ final class SimTask extends Thread {
         }
     }
 
-    /** Yields to the scheduler until the task is woken or the time has passed. Called by the task. */
+    /**
+     * Blocks this thread and lets the simulation continue until the thread is woken or {@code micros} of simulated time
+     * have passed. Must be called on this thread.
+     */
     void park(long micros) {
         checkAlive();
         planTurn(micros);
         park();
     }
 
-    /** Yields to the scheduler until the task is woken. Called by the task. */
+    /** Blocks this thread and lets the simulation continue until the thread is woken. Must be called on this thread. */
     void park() {
         checkAlive();
         yielded.release();
@@ -88,7 +91,9 @@ final class SimTask extends Thread {
         checkAlive();
     }
 
-    /** Throws if the task's process has ended. Called by the task. */
+    /**
+     * Throws {@code SimCrash} if the simulated process that owns this thread has ended. Must be called on this thread.
+     */
     void checkAlive() {
         if (!killed) {
             return;

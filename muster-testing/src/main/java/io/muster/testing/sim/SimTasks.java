@@ -107,7 +107,7 @@ final class SimTasks {
         tasks.remove(task);
     }
 
-    /** Terminates all tasks, because their process has ended. */
+    /** Terminates all task threads of a simulated node, because the node's process has ended. */
     void kill() {
         List.copyOf(tasks).forEach(SimTask::kill);
     }
@@ -116,7 +116,10 @@ final class SimTasks {
         tasks.forEach(SimTask::unpause);
     }
 
-    /** Waits for at most the given virtual time, and may return early. */
+    /**
+     * Blocks the calling thread for at most {@code nanos} on the node's simulated clock. This method may return early,
+     * so the caller must check again what it is waiting for.
+     */
     void park(long nanos) {
         long micros = node.clock().micros(nanos);
         SimTask task = SimTask.current();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * per peer and keeps the contract on the order of connects, disconnects and frames.
  */
 final class SimTransport implements Transport {
-    /** A network event that has not been polled yet. */
+    /** A network event, such as a received frame or a lost connection, that waits for the node to poll it. */
     private sealed interface Event {
         @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
         record Frame(int from, int lane, byte[] bytes) implements Event {}

@@ -81,7 +81,7 @@ public final class SimWorld {
         return scheduler;
     }
 
-    /** Returns the event counters. */
+    /** Returns the counters of how often each kind of event, such as a lost frame, occurred in this simulation. */
     public Counts counts() {
         return counts;
     }
@@ -182,7 +182,7 @@ public final class SimWorld {
         scheduler.runUntil(end);
     }
 
-    /** Returns the index of the node with a key. */
+    /** Returns the zero-based index of the node that Raft messages identify by the number {@code key}. */
     int indexOf(long key) {
         for (int i = 0; i < keys.length; i++) {
             if (keys[i] == key) {

@@ -19,17 +19,20 @@ public final class Slowness {
         this.counts = counts;
     }
 
-    /** Adds a mean delay, in microseconds, to each fsync. It persists across restarts. */
+    /** Slows each fsync by a random delay that averages {@code mean} microseconds, even after the node restarts. */
     public void disk(long mean) {
         disk = mean;
     }
 
-    /** Adds a random delay of at most {@code most} microseconds to each applied batch, until the next restart. */
+    /**
+     * Slows the node's state machine until the node restarts. Applying each batch of entries takes a random extra time
+     * of at most {@code most} microseconds.
+     */
     public void apply(long most) {
         apply = most;
     }
 
-    /** Pauses all threads until at least the given time. */
+    /** Pauses all threads of the node until at least the given simulated time, in microseconds. */
     void pause(long until) {
         pausedUntil = Math.max(pausedUntil, until);
     }
@@ -42,7 +45,7 @@ public final class Slowness {
         return pausedUntil;
     }
 
-    /** Stalls the disk until the given time. */
+    /** Blocks the node's disk operations until the given simulated time, in microseconds. */
     void stall(long until) {
         stalledUntil = until;
     }

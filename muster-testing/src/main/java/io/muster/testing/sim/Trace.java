@@ -58,7 +58,7 @@ public final class Trace {
         }
     }
 
-    /** Sets the name that reports show in place of a node key. */
+    /** Sets the name, such as {@code n1}, that reports show in place of the numeric node identifier {@code key}. */
     public void name(long key, String name) {
         names.put(key, name);
     }
@@ -200,7 +200,7 @@ public final class Trace {
         return table.toString();
     }
 
-    /** Replaces the node keys in a text with node names. */
+    /** Returns the text with each numeric node identifier replaced by the node's name, such as {@code n1}. */
     public String named(String text) {
         String shown = text;
         for (Map.Entry<Long, String> name : names.entrySet()) {

@@ -69,8 +69,8 @@ abstract class LogRules {
     }
 
     /**
-     * Asserts that a write is rejected by a log with five entries of term 2, three of them committed, and a vote in
-     * term 2.
+     * Asserts that the log store rejects an invalid write. The store is first given five entries of term 2, a commit
+     * index of 3 and a vote in term 2.
      */
     private void refuses(Write wrong) {
         try (LogStore log = open("a")) {

@@ -48,7 +48,7 @@ public abstract class LogStoreContract extends LogRecoveryRules {
      * Opens the log under test.
      *
      * @param directory an existing directory, either empty or used by an earlier log
-     * @param owner the owner of the log
+     * @param owner the node and cluster to which the log belongs
      * @return the open log
      */
     @Override
@@ -66,9 +66,9 @@ public abstract class LogStoreContract extends LogRecoveryRules {
     }
 
     /**
-     * Returns the size of the largest payload that the tests write.
+     * Returns the size, in bytes, of the largest log entry payload that the tests write.
      *
-     * @return by default, the largest command of the default configuration: 8 MiB plus its envelope
+     * @return by default 8 MiB, the default limit on the size of a command, plus 4 KiB for its headers
      */
     protected int payloadBytesMax() {
         return (8 << 20) + (4 << 10);

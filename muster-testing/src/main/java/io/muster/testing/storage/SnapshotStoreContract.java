@@ -58,7 +58,7 @@ public abstract class SnapshotStoreContract {
      * Opens the store under test.
      *
      * @param directory an existing directory, either empty or used by an earlier store
-     * @param owner the owner of the snapshots
+     * @param owner the node and cluster to which the snapshots belong
      * @return the open store
      */
     protected abstract SnapshotStore open(Path directory, LogOwner owner);
@@ -74,9 +74,9 @@ public abstract class SnapshotStoreContract {
     }
 
     /**
-     * Returns whether the store reports its free space.
+     * Returns whether the snapshot store under test reports how much free space it has.
      *
-     * @return false for a store without a limit
+     * @return false if the store's capacity is unlimited; the test of free space is then skipped
      */
     protected boolean knowsItsRoom() {
         return true;

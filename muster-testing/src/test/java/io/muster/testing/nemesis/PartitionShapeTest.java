@@ -59,14 +59,14 @@ class PartitionShapeTest {
     }
 
     @Test
-    void isolateOneCutsOnlyTheLinksOfTheChosenNode() {
+    void isolatingOneNodeCutsOnlyThatNodesLinks() {
         assertEquals("0>2 1>2 2>0 2>1 2>3 3>2", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.BOTH)));
         assertEquals("2>0 2>1 2>3", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.OUT)), "mute");
         assertEquals("0>2 1>2 3>2", text(cut(PartitionShape.ISOLATE_ONE, 4, 2, Ways.IN)), "deaf");
     }
 
     @Test
-    void aSplitCutsAllLinksBetweenTwoSides() {
+    void aSplitPartitionCutsAllLinksBetweenItsTwoSides() {
         assertEquals(
                 new TreeSet<>(List.of("0>1 0>2 1>0 2>0", "0>1 1>0 1>2 2>1", "0>2 1>2 2>0 2>1")),
                 all(PartitionShape.SPLIT, 3, 0, Ways.BOTH));
@@ -77,7 +77,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void aRingKeepsOnlyTheLinksBetweenNeighbours() {
+    void aRingPartitionKeepsOnlyTheLinksBetweenNeighbours() {
         assertEquals("", text(cut(PartitionShape.RING, 3, 0, Ways.BOTH)), "three are a ring as they are");
         assertEquals("0>2 1>3 2>0 3>1", text(cut(PartitionShape.RING, 4, 0, Ways.BOTH)));
         assertEquals("0>2 1>0 2>1", text(cut(PartitionShape.RING, 3, 0, Ways.OUT)), "each reaches its successor");
@@ -85,7 +85,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void aBridgeNodeKeepsItsLinksToBothSides() {
+    void aBridgePartitionLeavesOneNodeConnectedToBothSides() {
         assertEquals("", text(cut(PartitionShape.BRIDGE, 2, 0, Ways.BOTH)), "nobody to connect");
         assertEquals(new TreeSet<>(List.of("0>2 2>0")), all(PartitionShape.BRIDGE, 3, 1, Ways.BOTH));
         assertEquals(new TreeSet<>(List.of("0>2", "2>0")), all(PartitionShape.BRIDGE, 3, 1, Ways.OUT));
@@ -95,7 +95,7 @@ class PartitionShapeTest {
     }
 
     @Test
-    void singleLinkCutsExactlyOneLinkOfTheChosenNode() {
+    void aSingleLinkPartitionCutsExactlyOneLinkOfTheTargetNode() {
         assertEquals(new TreeSet<>(List.of("0>1 1>0", "1>2 2>1")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.BOTH));
         assertEquals(new TreeSet<>(List.of("1>0", "1>2")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.OUT));
         assertEquals(new TreeSet<>(List.of("0>1", "2>1")), all(PartitionShape.SINGLE_LINK, 3, 1, Ways.IN));

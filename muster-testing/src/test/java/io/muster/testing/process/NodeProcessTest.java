@@ -34,7 +34,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void aKilledProcessIsGoneAndMayStartAgain() {
+    void aKilledNodeProcessExitsAndCanBeRestarted() {
         NodeProcess node = node("exec sleep 1000");
         assertFalse(node.alive());
         node.start();
@@ -49,7 +49,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void aPausedProcessIsStoppedUntilItIsResumedAndCanBeKilledMeanwhile() {
+    void aPausedNodeProcessCanBeResumedOrKilled() {
         NodeProcess node = node("exec sleep 1000");
         node.start();
         assertFalse(node.paused());

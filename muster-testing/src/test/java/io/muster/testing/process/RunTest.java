@@ -170,7 +170,7 @@ class RunTest {
     }
 
     @Test
-    void skippedFaultsAreCountedAndARunWithoutFaultsFails() {
+    void aRunReportsSkippedFaultsAndFailsIfNoFaultWasEvenAttempted() {
         Report report = run(Fault.NONE, List.of(new FullDisk(List.of()), new FlippedBit(0.1)));
         assertEquals(Map.of(), report.faults());
         assertEquals(2, report.skipped().size());

@@ -93,7 +93,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void theEndOfOneDirectionLeavesTheOtherOpen() throws IOException {
+    void aClientThatShutsDownItsOutputStillReceivesTheReply() throws IOException {
         Ends ends = connect();
         say(ends.client, "last word");
         ends.client.shutdownOutput();
@@ -105,7 +105,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void heldBytesArriveAfterHealingAndDoNotBlockTheOtherDirection() throws IOException {
+    void suspendingOneDirectionDelaysItsBytesWithoutBlockingTheOther() throws IOException {
         Ends ends = connect();
         proxy.forth().hold();
         say(ends.client, "held");
@@ -118,7 +118,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aBlackholeDropsOneDirectionAndHealingResetsTheConnection() throws IOException {
+    void aConnectionThatLostBytesInOneDirectionIsResetWhenTheFaultEnds() throws IOException {
         Ends ends = connect();
         proxy.forth().vanish();
         say(ends.client, "lost");
@@ -156,7 +156,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aThrottledLinkLetsFewBytesThrough() throws IOException {
+    void aThrottledLinkQueuesTheBytesThatExceedItsRate() throws IOException {
         Ends ends = connect();
         proxy.forth().throttle(1);
         say(ends.client, "x".repeat(5_000));
@@ -178,7 +178,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aHalfCloseEndsTheStreamOnlyForTheReceiver() throws IOException {
+    void aHalfCloseEndsOneDirectionOfAConnectionAndLeavesTheOtherOpen() throws IOException {
         Ends ends = connect();
         assertEquals(1, proxy.forth().halfClose());
         assertEquals("", hear(ends.service, 1));
@@ -215,14 +215,14 @@ class TcpProxyTest {
     }
 
     @Test
-    void aTargetThatIsNotThereResetsTheConnection() throws IOException {
+    void theProxyResetsAClientConnectionIfTheTargetIsNotListening() throws IOException {
         server.close();
         Socket client = dial();
         assertThrows(SocketException.class, () -> hear(client, 1));
     }
 
     @Test
-    void aReaderThatDoesNotReadStopsTheSenderInsteadOfFillingTheMemory() throws IOException {
+    void aSuspendedLinkBlocksTheSenderInsteadOfBufferingWithoutLimit() throws IOException {
         Ends ends = connect();
         proxy.forth().hold();
         byte[] much = new byte[32 << 20];

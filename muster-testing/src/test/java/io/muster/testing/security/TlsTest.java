@@ -120,7 +120,7 @@ class TlsTest {
     }
 
     @Test
-    void aNodeAcceptsOnlyAValidCertificateForTheClaimedId() throws Exception {
+    void aNodeAcceptsAPeerOnlyIfItsCertificateIsValidForItsNodeId() throws Exception {
         TestCa ca = new TestCa("cluster");
         MusterNode node = start(1, ca.issue("n1", "EC", Duration.ofDays(10)).write(directory.resolve("own"), ca), "");
         Path files = directory.resolve("probe");
@@ -141,7 +141,7 @@ class TlsTest {
     }
 
     @Test
-    void bytesThatAreNotTlsCloseOnlyTheirConnection() throws IOException {
+    void aNodeKeepsServingAfterReceivingMalformedTlsRecords() throws IOException {
         MusterNode node = start(1, SECURED, "");
         Random random = new Random(1);
         for (int length : new int[] {0, 1, 300, 16_384, 20_000, 65_535}) {
@@ -164,7 +164,7 @@ class TlsTest {
 
     @Test
     @Tag("deep")
-    void aClusterBootstrapsFromAddressesWithoutSendingPlaintext() {
+    void aClusterFormedFromPeerAddressesWithASharedSecretSendsNoPlaintext() {
         LinkedHashMap<String, Integer> targets = new LinkedHashMap<>();
         List.of(1, 2).forEach(i -> targets.put("n" + i, port(i)));
         try (Links links = new Links(targets)) {
@@ -193,7 +193,7 @@ class TlsTest {
 
     @Test
     @Tag("deep")
-    void aPlainClusterMovesToTlsInTwoRollingRestarts() {
+    void anUnencryptedClusterMovesToTlsInTwoRollingRestarts() {
         String peers = "n1=127.0.0.1:" + port(1) + ",n2=127.0.0.1:" + port(2) + ",n3=127.0.0.1:" + port(3);
         List.of(1, 2, 3).forEach(i -> start(i, Map.of(), peers));
         for (String mode : List.of("optional", "auto")) {
@@ -212,7 +212,7 @@ class TlsTest {
 
     @Test
     @Tag("deep")
-    void anInvalidSecretFileIsIgnoredAndANewSecretDisconnectsPeersWithTheOldOne() throws IOException {
+    void aNodeIgnoresAnInvalidSecretFileButDropsPeersOnceTheSecretChanges() throws IOException {
         Path file = directory.resolve("secrets/secret");
         String peers = "n1=127.0.0.1:" + port(1) + ",n2=127.0.0.1:" + port(2);
         MusterNode node = start(1, Map.of("muster.auth.secret-file", TestCa.replace(file, SECRET + "\r\n")), peers);

@@ -85,7 +85,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedFsyncMayDropItsPages() {
+    void aFailedFsyncMayDiscardTheUnsyncedWrites() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_DROPPED);
@@ -108,7 +108,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFailedFsyncMayHaveWrittenEverything() {
+    void aFailedFsyncMayStillHaveMadeAllWritesDurable() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
         disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_WRITTEN);
@@ -162,7 +162,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFullDiskRefusesOrTruncatesNewFiles() {
+    void creatingAFileOnAFullDiskFailsAndMayLeaveAPartialFile() {
         LogDevice.File file = durable(SEGMENT);
         disk.full(true);
         TreeSet<Boolean> left = new TreeSet<>();
@@ -196,7 +196,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aPowerLossTruncatesAGrowingFileAfterItsSyncedPart() {
+    void aPowerLossMayTruncateOnlyTheUnsyncedTailOfAGrowingFile() {
         TreeSet<Long> sizes = new TreeSet<>();
         TreeSet<Integer> found = new TreeSet<>();
         for (int round = 0; round < 200; round++) {
@@ -283,7 +283,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aCompletedWriteCanBeMovedToAWrongPosition() {
+    void misplacingAWriteMovesItsBytesAndZeroesTheirOriginalLocation() {
         LogDevice.File file = durable(SEGMENT);
         durable(OTHER);
         file.write(512, bytes(512, 1));
@@ -361,7 +361,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theMachineCrashesDuringAChosenDiskOperation() {
+    void aPlannedCrashHappensAfterTheGivenNumberOfDiskOperations() {
         LogDevice.File file = durable(SEGMENT);
         disk.crashAfter(1);
         file.write(0, bytes(512, 1));
@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void faultInjectionSparesTheNewestWriteEvenAfterAnOlderSegmentsFooterIsErased() {
+    void erasingAnOldSegmentsFooterDoesNotExposeTheNewestWriteToInjectedCorruption() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);

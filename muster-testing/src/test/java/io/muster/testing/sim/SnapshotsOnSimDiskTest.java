@@ -130,12 +130,12 @@ class SnapshotsOnSimDiskTest {
 
     @Test
     @Tag("MU52")
-    void theOldSnapshotSurvivesACrashAtAnyStepOfTheNextOne() {
+    void theOldSnapshotSurvivesACrashAtAnyStepOfTakingANewSnapshot() {
         stopEverywhere(TAKEN, () -> take(NEW));
     }
 
     @Test
-    void theOldSnapshotSurvivesACrashAtAnyStepOfAnInstallation() {
+    void theOldSnapshotSurvivesACrashAtAnyStepOfInstallingADownloadedSnapshot() {
         stopEverywhere(INSTALLED, () -> install(NEW));
     }
 

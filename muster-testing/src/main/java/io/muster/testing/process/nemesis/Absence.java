@@ -21,8 +21,8 @@ public record Absence(String node, int writes) implements Nemesis {
     private static final String SNAPSHOT = "fetched a snapshot of group ";
     private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
     /**
-     * The test waits for client writes in batches of this size while the node is stopped. Each batch has its own
-     * timeout.
+     * The number of acknowledged client writes to wait for at a time while a node is kept stopped. The whole wait is
+     * split into parts of this size so that each part gets its own timeout.
      */
     private static final int PART = 100;
 

@@ -33,8 +33,8 @@ import java.util.List;
 public record Garbage(int silent) implements Nemesis {
     private static final int PATIENCE_MILLIS = 30_000;
     /**
-     * The number of idle connections opened from each loopback address. It is low enough that they do not block the
-     * handshakes between the nodes.
+     * The number of idle connections that this fault opens to a node from each loopback source address. The number is
+     * kept low so that these connections do not block handshakes between the real nodes.
      */
     private static final int PER_ADDRESS = 10;
 

@@ -20,7 +20,7 @@ import java.util.List;
 public record Partition(Form form) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Which links are cut. */
+    /** The kinds of network partition that this fault can create. */
     public enum Form {
         /** Isolates the leader in both directions. */
         ISOLATE_LEADER("isolate leader"),
@@ -104,8 +104,9 @@ public record Partition(Form form) implements Nemesis {
     }
 
     /**
-     * Returns whether the cut links have held or discarded bytes between each pair of nodes since {@code before}. One
-     * direction per pair is enough, because a blocked request causes no reply in the other direction.
+     * Returns whether the partition has really blocked traffic between each pair of separated nodes. {@code before}
+     * holds the earlier byte counters of the links in {@code cut}. Blocked bytes in one direction per pair are enough,
+     * because a blocked request causes no reply in the other direction.
      */
     private static boolean caught(List<Link> cut, List<Link.Counts> before) {
         for (int i = 0; i < cut.size(); i++) {

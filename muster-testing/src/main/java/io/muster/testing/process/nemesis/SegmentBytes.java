@@ -21,7 +21,10 @@ final class SegmentBytes {
         this.bytes = bytes;
     }
 
-    /** Returns the newest segment that holds more than its header, skipping any preallocated segment. */
+    /**
+     * Reads the node's newest log segment file that contains records. Files that hold at most a header, such as
+     * preallocated ones, are skipped.
+     */
     static SegmentBytes newest(NodeProcess node) {
         try (Stream<Path> files = Files.list(node.data().resolve("log"))) {
             List<Path> segments = files.filter(file -> file.toString().endsWith(".seg"))

@@ -16,11 +16,11 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Mounts a file system.
+     * Mounts a small in-memory file system (tmpfs), which a test can fill to simulate a full disk.
      *
      * @param directory the mount point, created if it does not exist
-     * @param megabytes its size
-     * @return the disk, to be closed, or empty if this user may not mount
+     * @param megabytes the capacity of the file system
+     * @return the disk, which the caller must close, or empty if mounting failed, for example for lack of permission
      */
     public static Optional<SmallDisk> mount(Path directory, int megabytes) {
         try {
