@@ -219,7 +219,7 @@ public final class ConfigKeys {
 
     /**
      * The key {@code muster.health.max-lag}: how long the applied state may lag behind the leader before the node is
-     * unready.
+     * unready, if readiness is {@code caught-up}.
      */
     public static final Key HEALTH_MAX_LAG = RuntimeKeys.HEALTH_MAX_LAG.definition();
 

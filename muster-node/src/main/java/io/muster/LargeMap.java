@@ -61,8 +61,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Returns a point-in-time view of this map without copying the entries up front. Later changes to the map do not
-     * affect the view.
+     * Returns a point-in-time view of this map without copying the entries up front. Adding, replacing or removing
+     * entries later does not affect the view. Keys and values are shared, not copied.
      *
      * @return an immutable view, which at most one other thread may use; read it once and then drop the reference
      */

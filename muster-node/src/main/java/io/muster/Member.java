@@ -51,12 +51,11 @@ public record Member(
         SYNCED,
         /** The member is reachable, but its log lags behind the leader's. */
         LAGGING,
-        /** No message has been received from the member for an election timeout. */
-        UNREACHABLE,
         /**
-         * The member's replication state is unknown, because this node is not the leader and has no connection to the
-         * member.
+         * This node has no connection to the member, or has received nothing from it for at least an election timeout.
          */
+        UNREACHABLE,
+        /** The member's state is unknown. A member without a connection is reported as {@link #UNREACHABLE} instead. */
         UNKNOWN
     }
 

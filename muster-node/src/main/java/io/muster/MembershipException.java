@@ -18,7 +18,10 @@ public class MembershipException extends MusterException {
         NOT_CAUGHT_UP,
         /** After the change, no majority of the voters would be reachable. Bring the unreachable voters back first. */
         NO_MAJORITY,
-        /** The requested membership change or leadership transfer is invalid, so retrying it cannot succeed. */
+        /**
+         * The membership change or leadership transfer is invalid, or not possible in the cluster's current state. The
+         * message gives the cause.
+         */
         IMPOSSIBLE,
         /** The change started but did not finish in time. It may still finish; repeat the call to wait for it. */
         UNFINISHED

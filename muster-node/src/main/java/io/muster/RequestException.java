@@ -13,7 +13,8 @@ public class RequestException extends MusterException {
     /** The cause of the failure. */
     public enum Reason {
         /**
-         * The target node is unknown or not connected, or the local node is not running. The handler was not called.
+         * The target node is unknown or not connected, the connection's send buffer is full, or the local node is not
+         * running. The handler was not called.
          */
         UNREACHABLE(Outcome.DEFINITE, true),
         /**

@@ -62,7 +62,7 @@ final class Masks {
 
     /**
      * Returns the stored description of a field whose value must be masked. It consists of the hashed names of the
-     * class, the field and the other fields of that class.
+     * class, the field and a bounded number of the other fields of that class.
      */
     static String ofMember(String owner, String name, Collection<String> all) {
         return "m " + hash(owner) + " " + hash(name)

@@ -23,7 +23,8 @@ public interface PeerAuthenticator {
      * called with the local node's tickets, to obtain the local node's claims.
      *
      * @param peer the node and the tickets that it has presented
-     * @return the verdict; if a peer that was accepted earlier is refused, its connections are closed
+     * @return the verdict. Refusing tickets that were accepted earlier closes their connections. If only a peer's new
+     *     tickets are refused, its previous ones stay in force while they are valid
      * @throws Exception if no decision is possible now
      */
     Verdict authenticate(Peer peer) throws Exception;
