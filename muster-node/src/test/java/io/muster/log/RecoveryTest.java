@@ -249,10 +249,12 @@ final class RecoveryTest {
     @Test
     void theCleanStopFlagIsClearedBeforeTheFirstWrite() {
         Logs.open(device).close();
+        assertTrue(IdentityFile.peek(device).orElseThrow().cleanStop());
         byte[] before = device.bytes(IdentityFile.NAME).clone();
         device.trace.clear();
         Logs.open(device);
         assertEquals(List.of("WRITE node.id", "FORCE node.id"), device.trace);
+        assertFalse(IdentityFile.peek(device).orElseThrow().cleanStop());
         byte[] after = device.bytes(IdentityFile.NAME);
         int newest =
                 ByteBuffer.wrap(before).getLong(16) > ByteBuffer.wrap(before).getLong(4096 + 16) ? 0 : 4096;

@@ -81,6 +81,12 @@ class SnapshotDownloadTest {
     }
 
     @Test
+    void theLastChunkRequestAsksOnlyForTheRemainingBytes() {
+        download = new SnapshotDownload(PACE, 80, content, now);
+        assertEquals(List.of(new Ask(80, 10), new Ask(90, 5)), asks());
+    }
+
+    @Test
     void requestsRespectTheRateLimit() {
         Pace pace = new Pace(1000, 1000, 1_000_000, SECOND);
         SnapshotDownload fast = new SnapshotDownload(pace, 0, new SnapshotContent(1L << 40, 1), now);

@@ -143,10 +143,16 @@ class SnapshotStoreTest {
                 refused++;
                 assertEquals(List.of(mark(10)), failing.marks(1));
                 assertArrayEquals(content(10, 1500), read(failing, 1, mark(10)));
+                assertTrue(
+                        other.list("snap").stream().allMatch(name -> name.endsWith(".snap")),
+                        "no partial file remains");
             }
             other.failWith((op, name) -> {});
             take(failing, 1, 30, 1500);
             assertEquals(List.of(mark(30)), failing.marks(1));
+            // A failed directory sync leaves a complete snapshot, which the store finds at its next start.
+            take(Snapshots.open(other), 1, 40, 1500);
+            assertEquals(1, other.list("snap").size(), "files after a failure of operation " + operation);
         }
         assertEquals(22, refused, "create, header, 15 chunks, force, trailer, force, rename, force of the directory");
     }

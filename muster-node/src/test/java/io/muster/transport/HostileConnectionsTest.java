@@ -248,7 +248,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void aPeerThatFloodsPingsWithoutReadingRepliesDoesNotDisconnectOtherPeers() {
+    void pingRepliesAreDroppedWhenThePeerDoesNotReadThem() {
         try (RawClient n2 = joined(Hello.CONTROL)) {
             ByteBuffer pings = ByteBuffer.allocate(LinkFrames.PING_BYTES * 1000);
             for (int i = 0; i < 1000; i++) {
@@ -258,6 +258,13 @@ class HostileConnectionsTest {
                 n2.say(pings.duplicate().flip());
                 transports.turn();
             }
+            long received = 0;
+            while (n2.bytesReceived() > received) {
+                received = n2.bytesReceived();
+                transports.turns(10);
+            }
+            // A reply is as long as a ping, so an unbounded send buffer would return as many bytes as were sent.
+            assertTrue(received < 500L * pings.capacity(), "received " + received + " bytes");
             assertTrue(n1.sees(n3));
         }
     }

@@ -26,6 +26,7 @@ final class RawClient implements AutoCloseable {
     private final SocketChannel channel;
     private final ByteBuffer in = ByteBuffer.allocate(1 << 20);
     private boolean ended;
+    private long bytesReceived;
 
     private RawClient(SocketChannel channel) {
         this.channel = channel;
@@ -104,6 +105,12 @@ final class RawClient implements AutoCloseable {
         return ended;
     }
 
+    /** Reads the available bytes, and returns the number of bytes received since the connection was opened. */
+    long bytesReceived() {
+        listen();
+        return bytesReceived;
+    }
+
     private void listen() {
         try {
             int read = 1;
@@ -113,6 +120,7 @@ final class RawClient implements AutoCloseable {
                 }
                 read = channel.read(in);
                 ended = read < 0;
+                bytesReceived += Math.max(0, read);
             }
         } catch (IOException e) {
             ended = true;
