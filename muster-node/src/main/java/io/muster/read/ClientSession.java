@@ -39,7 +39,12 @@ public interface ClientSession {
         return token(group).map(SessionToken::index).orElse(0L);
     }
 
-    /** {@return one position per group, with the most recently used group last} */
+    /**
+     * Returns one token for each group that this session has used. A token holds the latest log position that the
+     * client has seen in its group.
+     *
+     * @return the tokens, with the most recently used group last
+     */
     List<SessionToken> tokens();
 
     /**

@@ -26,10 +26,10 @@ public final class SnapshotDownload {
      * @param pieceBytes the length of every chunk except the last
      * @param window the maximum number of chunks in flight
      * @param bytesPerSecond the limit on the average download rate
-     * @param patienceNanos the time without a response after which outstanding chunks are requested again; it must
+     * @param timeoutNanos the time without a response after which outstanding chunks are requested again; it must
      *     exceed the transfer time of a chunk
      */
-    public record Pace(int pieceBytes, int window, long bytesPerSecond, long patienceNanos) {
+    public record Pace(int pieceBytes, int window, long bytesPerSecond, long timeoutNanos) {
         /**
          * The default download settings: 1 MiB chunks, four outstanding requests, at most 64 MiB per second, and a
          * retry after 5 seconds without a response.
@@ -38,10 +38,10 @@ public final class SnapshotDownload {
 
         /** Checks that all values are positive. */
         public Pace {
-            if (pieceBytes < 1 || window < 1 || bytesPerSecond < 1 || patienceNanos < 1) {
+            if (pieceBytes < 1 || window < 1 || bytesPerSecond < 1 || timeoutNanos < 1) {
                 throw new IllegalArgumentException(
                         "chunk size, window, rate and timeout of a download must be positive: " + pieceBytes + ", "
-                                + window + ", " + bytesPerSecond + ", " + patienceNanos);
+                                + window + ", " + bytesPerSecond + ", " + timeoutNanos);
             }
         }
 
@@ -50,7 +50,7 @@ public final class SnapshotDownload {
          * another node. It is the longer of the retry timeout and the time that two chunks take at the rate limit.
          */
         public long trialNanos() {
-            return Math.max(patienceNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
+            return Math.max(timeoutNanos, (long) (2e9 * pieceBytes / bytesPerSecond));
         }
 
         /**
@@ -104,7 +104,7 @@ public final class SnapshotDownload {
      * returns null; {@link #askAt} then tells when to call it again.
      */
     public @Nullable Ask ask(long nowNanos) {
-        if (nowNanos - triedAt >= pace.patienceNanos) {
+        if (nowNanos - triedAt >= pace.timeoutNanos) {
             again(nowNanos);
         }
         if (!mayAsk() || nowNanos - mayAskAt < 0) {
@@ -146,7 +146,7 @@ public final class SnapshotDownload {
 
     /** Returns when to call {@link #ask} again, unless a chunk arrives earlier. */
     public long askAt() {
-        return mayAsk() ? mayAskAt : triedAt + pace.patienceNanos;
+        return mayAsk() ? mayAskAt : triedAt + pace.timeoutNanos;
     }
 
     /**

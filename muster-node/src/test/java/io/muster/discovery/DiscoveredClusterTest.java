@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Timeout(120)
 class DiscoveredClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -81,10 +81,8 @@ class DiscoveredClusterTest {
     }
 
     private static int increment(MusterNode node) {
-        node.awaitLeader(PATIENCE);
-        return node.group("default")
-                .call(new byte[1], WriteOptions.of(PATIENCE))
-                .bytes()[0];
+        node.awaitLeader(TIMEOUT);
+        return node.group("default").call(new byte[1], WriteOptions.of(TIMEOUT)).bytes()[0];
     }
 
     private void formAndMove(UnaryOperator<MusterNode.Builder> discovery, Executable publish) throws Throwable {

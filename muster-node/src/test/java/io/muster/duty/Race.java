@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class Race<S> {
     private static final int STRIDE = 256;
     private static final int SPACE = 16; // counters of two threads must not share a cache line
-    private static final int PATIENCE_SPINS = 50_000;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final int SPINS_MAX = 50_000;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final Supplier<S> fresh;
     private final List<Consumer<S>> actors = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class Race<S> {
     }
 
     private static long deadline() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     }
 
     private void run(Runnable course) {
@@ -153,11 +153,11 @@ public final class Race<S> {
 
     private void meet(int lane, int base, SplittableRandom random) {
         // Spinning keeps the threads in step. It is bounded, because there may be only one core.
-        int patience = PATIENCE_SPINS;
+        int spinsLeft = SPINS_MAX;
         for (int i = 0; i < STRIDE; i++) {
             progress.set(lane * SPACE, base + i);
             for (int other = 0; other < actors.size(); other++) {
-                for (; patience > 0 && progress.get(other * SPACE) - base < i; patience--) {
+                for (; spinsLeft > 0 && progress.get(other * SPACE) - base < i; spinsLeft--) {
                     Thread.onSpinWait();
                 }
             }

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 /** Transports on loopback that one thread drives. Tests advance their clock instead of waiting for timeouts. */
 final class LoopbackTransports implements AutoCloseable {
     static final ClusterId CLUSTER = new ClusterId(1, 2);
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<Member> members = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
@@ -171,12 +171,12 @@ final class LoopbackTransports implements AutoCloseable {
 
     /** Polls all members until a condition holds, and fails after a timeout. */
     void until(BooleanSupplier condition, String what) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 StringBuilder state = new StringBuilder();
                 members.forEach(m -> state.append(' ').append(m.nodeId).append(m.facts));
-                fail("not within " + PATIENCE + ": " + what + ";" + state);
+                fail("not within " + TIMEOUT + ": " + what + ";" + state);
             }
             turn();
         }

@@ -96,7 +96,7 @@ class TicketExchangeTest {
             }
         };
         LinkTiming timing =
-                LinkTiming.of(Duration.ofMillis(300), LoopbackTransports.PATIENCE, LoopbackTransports.PATIENCE);
+                LinkTiming.of(Duration.ofMillis(300), LoopbackTransports.TIMEOUT, LoopbackTransports.TIMEOUT);
         return transports.start(
                 new TransportConfig(
                         "127.0.0.1",

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.muster.MusterNode#host()} may call beans too.
  */
 public final class Sim implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LAST_ENTRIES = Duration.ofSeconds(1);
     private static final Duration STEP = Duration.ofMillis(5);
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 60);
@@ -331,10 +331,10 @@ public final class Sim implements AutoCloseable {
 
     private void await(String what, BooleanSupplier reached) {
         world.scheduler().demandTimeLeft();
-        Duration end = now().plus(PATIENCE);
+        Duration end = now().plus(TIMEOUT);
         while (!reached.getAsBoolean()) {
             if (now().compareTo(end) >= 0) {
-                String text = "waited " + PATIENCE.toSeconds() + " s of virtual time for " + what;
+                String text = "waited " + TIMEOUT.toSeconds() + " s of virtual time for " + what;
                 throw new SimFailure(report(text), new IllegalStateException(text));
             }
             advance(STEP);

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * checked. Use this class on the test's thread, and its nodes there or in tasks of {@link MusterNode#host()}.
  */
 public final class SimNodes implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STEP = Duration.ofMillis(5);
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 60);
     private static final int NODES_MAX = 9;
@@ -120,7 +120,7 @@ public final class SimNodes implements AutoCloseable {
      */
     public String leader(String group) {
         SimQueries queries = new SimQueries(world);
-        runUntil("a leader of group " + group, PATIENCE, () -> !queries.leaders(group, this::node)
+        runUntil("a leader of group " + group, TIMEOUT, () -> !queries.leaders(group, this::node)
                 .isEmpty());
         return queries.leaders(group, this::node).getFirst();
     }
@@ -300,7 +300,7 @@ public final class SimNodes implements AutoCloseable {
      */
     public <T extends @Nullable Object> T await(CompletionStage<T> call) {
         CompletableFuture<T> future = call.toCompletableFuture();
-        runUntil("a call to complete", PATIENCE, future::isDone);
+        runUntil("a call to complete", TIMEOUT, future::isDone);
         try {
             return future.join();
         } catch (CompletionException e) {
@@ -320,7 +320,7 @@ public final class SimNodes implements AutoCloseable {
             String name = world.groups().get(group).name();
             runUntil(
                     "equal logs of group " + name + " on all running nodes; heal the network first",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> SimQueries.converged(holders(name), group));
             List<ClusterStatus> all = holders(name).stream()
                     .map(holder -> node(holder.name()).status(name))

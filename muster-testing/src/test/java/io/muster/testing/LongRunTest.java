@@ -17,7 +17,7 @@ class LongRunTest {
     Path temp;
 
     @Test
-    void runsForTheSimulatedHoursAndWritesASummaryTable() throws IOException {
+    void longSimulationWritesItsSummaryTableToTheGivenFile() throws IOException {
         Path file = temp.resolve("new/long-run.md");
         String table = LongRun.run(90.0 / 3_600, 4_000, file, 2);
         assertEquals(table, Files.readString(file));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests overlapping membership changes. */
 class MembershipScenarioTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final SimCluster cluster = SimCluster.start(92, SimOptions.THREE_NODES);
 
@@ -42,7 +42,7 @@ class MembershipScenarioTest {
         SimNode leader = cluster.leader();
         SimNode other = cluster.otherThan(leader);
         String third = cluster.otherThan(leader, other).name();
-        assertEquals(Optional.empty(), refusal(leader, admin -> admin.demote(third, PATIENCE)));
+        assertEquals(Optional.empty(), refusal(leader, admin -> admin.demote(third, TIMEOUT)));
         cluster.run(500);
         cluster.drop(message -> message instanceof Message.AppendReply);
         assertEquals(
@@ -82,7 +82,7 @@ class MembershipScenarioTest {
                 Optional.of(Reason.UNFINISHED),
                 refusal(leader, admin -> admin.demote(third.name(), Duration.ofMillis(300))));
         cluster.world().scheduler().after(500_000, cluster.world().network()::clearFilters);
-        assertEquals(Optional.empty(), refusal(asked, admin -> admin.promote(third.name(), PATIENCE)));
+        assertEquals(Optional.empty(), refusal(asked, admin -> admin.promote(third.name(), TIMEOUT)));
         cluster.run(3_000);
         assertEquals(
                 Standing.VOTER,

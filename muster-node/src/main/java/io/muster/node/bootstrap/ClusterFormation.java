@@ -155,8 +155,8 @@ public final class ClusterFormation implements StartupPhase {
             return Optional.of(ours ? initialVoters : NodeStorage.Origin.joining(cluster));
         }
         // An initial voter waits for the other initial voters only for a limited time.
-        long patience = 2 * config.timing().electionTimeout().toNanos();
-        return cluster.known() && (!member || now - knownSince > patience)
+        long timeoutNanos = 2 * config.timing().electionTimeout().toNanos();
+        return cluster.known() && (!member || now - knownSince > timeoutNanos)
                 ? Optional.of(NodeStorage.Origin.joining(cluster))
                 : Optional.empty();
     }
@@ -191,9 +191,10 @@ public final class ClusterFormation implements StartupPhase {
      * partition could bootstrap a cluster.
      */
     private boolean mayIgnoreSilentAddresses() {
-        long patience = STALE_AFTER_TIMEOUTS * config.timing().electionTimeout().toNanos();
+        long timeoutNanos =
+                STALE_AFTER_TIMEOUTS * config.timing().electionTimeout().toNanos();
         int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
-        return now - changedAt > patience && 2 * initialVoters().size() > nodes;
+        return now - changedAt > timeoutNanos && 2 * initialVoters().size() > nodes;
     }
 
     private boolean answers(String id) {

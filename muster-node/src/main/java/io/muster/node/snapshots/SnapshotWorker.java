@@ -109,7 +109,7 @@ public final class SnapshotWorker implements Duty {
     public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
         this.store = store;
         this.source = new SnapshotSender(store);
-        this.search = new SnapshotSourceSelector(pace.patienceNanos() / 10);
+        this.search = new SnapshotSourceSelector(pace.timeoutNanos() / 10);
         this.pace = pace;
         // Twice the window, because each chunk may have been requested twice.
         this.chunks = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), wakeSignal);
@@ -122,7 +122,7 @@ public final class SnapshotWorker implements Duty {
      */
     public static Pace pace(long bytesPerSecond) {
         Pace usual = Pace.DEFAULT;
-        return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
+        return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.timeoutNanos());
     }
 
     public WakeSignal wakeSignal() {
@@ -297,7 +297,7 @@ public final class SnapshotWorker implements Duty {
             if (!ask.seeks()) {
                 out.send(peer, source.answer(peer, ask, now));
             } else if (offers.isEmpty()) {
-                out.send(peer, source.newest(peer, ask, now, pace.patienceNanos()));
+                out.send(peer, source.newest(peer, ask, now, pace.timeoutNanos()));
             } else {
                 // A node that is fetching a snapshot does not offer its own.
                 out.send(peer, Call.SnapshotPiece.gone(ask));
@@ -330,7 +330,7 @@ public final class SnapshotWorker implements Duty {
             }
             if (search.found() != null) {
                 leaveIfIdle(active, now);
-            } else if (active.gone() || active.silence(now) >= pace.patienceNanos()) {
+            } else if (active.gone() || active.silence(now) >= pace.timeoutNanos()) {
                 switchSource(active, now);
             }
             return active != fetch || active.step(now, out);
@@ -419,7 +419,7 @@ public final class SnapshotWorker implements Duty {
         } else if (active.gone()) {
             active.abort();
             fail(active, "the node that offered it does not have it any more");
-        } else if (active.silence(now) >= TRIES * pace.patienceNanos()) {
+        } else if (active.silence(now) >= TRIES * pace.timeoutNanos()) {
             fail(active, "the node that offered it does not answer");
         }
     }

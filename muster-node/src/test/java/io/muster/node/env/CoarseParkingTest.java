@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class CoarseParkingTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<Thread> sweepers = new CopyOnWriteArrayList<>();
     private final CoarseParking parking =
@@ -28,9 +28,9 @@ class CoarseParkingTest {
     void theThreadThatEnforcesParkTimeoutsExitsAfterTheLastTimedParkExpires() throws InterruptedException {
         for (int i = 1; i <= 2; i++) {
             assertTrue(Thread.startVirtualThread(() -> parking.park(this, 30_000_000))
-                    .join(PATIENCE));
+                    .join(TIMEOUT));
             assertTrue(sweepers.size() >= i);
-            assertTrue(sweepers.getLast().join(PATIENCE));
+            assertTrue(sweepers.getLast().join(TIMEOUT));
         }
     }
 
@@ -38,7 +38,7 @@ class CoarseParkingTest {
     void anUnparkEndsAnUnboundedPark() throws InterruptedException {
         Thread waiter = Thread.startVirtualThread(() -> parking.park(this, Long.MAX_VALUE));
         LockSupport.unpark(waiter);
-        assertTrue(waiter.join(PATIENCE));
+        assertTrue(waiter.join(TIMEOUT));
     }
 
     @Test
@@ -51,7 +51,7 @@ class CoarseParkingTest {
                     assertThrows(ExecutionException.class, late::get).getCause());
             Future<String> interrupted = threads.submit(() -> {
                 Thread.currentThread().interrupt();
-                return parking.get(future, PATIENCE.toNanos());
+                return parking.get(future, TIMEOUT.toNanos());
             });
             assertInstanceOf(
                     InterruptedException.class,

@@ -121,7 +121,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void singleNodeRefusesToStartWithAnEmptiedCustomLog() {
+    void oneNodeClusterRefusesToRestartIfItsCustomLogStoreLostAllEntries() {
         open(new CustomLog(new MemoryLog())).close();
         String message = refused(new CustomLog(new MemoryLog()));
         assertTrue(message.contains("MUSTER-1508") && message.contains("provides a log that is empty"), message);

@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 
 /** Checks L9: the cluster makes progress at least once every 60 simulated seconds. */
 public final class SteadyProgress implements Invariant {
-    private static final long PATIENCE_MICROS = 60_000_000;
+    private static final long TIMEOUT_MICROS = 60_000_000;
 
     private long since;
     private long amount;
@@ -28,7 +28,7 @@ public final class SteadyProgress implements Invariant {
         if (achieved != amount) {
             amount = achieved;
             since = now;
-        } else if (now - since > PATIENCE_MICROS) {
+        } else if (now - since > TIMEOUT_MICROS) {
             throw new InvariantViolation(
                     id(), "no progress for " + (now - since) / 1_000 + " simulated ms, after " + amount);
         }

@@ -42,8 +42,8 @@ final class TransferEnds extends Checker {
             transfer.successor = successor;
             transfer.since = transfer.now;
         }
-        int patience = node.config().timing().electionTicks();
-        if (successor != 0 && transfer.now - transfer.since > patience) {
+        int timeoutTicks = node.config().timing().electionTicks();
+        if (successor != 0 && transfer.now - transfer.since > timeoutTicks) {
             throw new InvariantViolation(
                     id(),
                     node.name() + " has been transferring leadership to " + successor + " for "

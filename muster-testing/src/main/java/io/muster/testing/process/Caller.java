@@ -17,23 +17,23 @@ public final class Caller {
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    private static final Duration LAST_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration LAST_TIMEOUT = Duration.ofMinutes(1);
 
     private final int number;
     private final List<NodeProcess> nodes;
     private final boolean follows;
-    private final Duration patience;
+    private final Duration timeout;
     private final Progress progress;
     private final RandomGenerator random;
     private int at;
     private int failures;
     private long served;
 
-    Caller(int number, List<NodeProcess> nodes, int home, boolean follows, Duration patience, Progress progress) {
+    Caller(int number, List<NodeProcess> nodes, int home, boolean follows, Duration timeout, Progress progress) {
         this.number = number;
         this.nodes = nodes;
         this.follows = follows;
-        this.patience = patience;
+        this.timeout = timeout;
         this.progress = progress;
         this.random = new java.util.SplittableRandom(number);
         this.at = home;
@@ -87,7 +87,7 @@ public final class Caller {
      */
     public Answer read(Function<NodeClient, Answer> request) {
         NodeProcess node = nodes.get(at);
-        Answer answer = request.apply(node.http().within(patience));
+        Answer answer = request.apply(node.http().within(timeout));
         progress.answered(node, answer);
         served += answer.ok() ? 1 : 0;
         if (answer.verdict() == Verdict.OK || answer.verdict() == Verdict.DECLINED) {
@@ -140,10 +140,10 @@ public final class Caller {
                 }
             }
             if (deadline == Long.MAX_VALUE && !progress.running()) {
-                deadline = System.nanoTime() + LAST_PATIENCE.toNanos();
+                deadline = System.nanoTime() + LAST_TIMEOUT.toNanos();
             }
             if (deadline != Long.MAX_VALUE && System.nanoTime() - deadline > 0) {
-                throw new AssertionError("the outcome of a write is still unknown " + LAST_PATIENCE
+                throw new AssertionError("the outcome of a write is still unknown " + LAST_TIMEOUT
                         + " after the run; the last answer was: " + answer);
             }
         }

@@ -14,7 +14,7 @@ final class Leaks {
      * How long the leak check waits by default for a node to release its threads and file descriptors. Most servers
      * keep idle threads for a minute, so the wait must be longer than that.
      */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /**
      * How many threads or file descriptors a node may gain during a test without being reported as leaking. The JVM
@@ -24,14 +24,14 @@ final class Leaks {
 
     private final Map<NodeProcess, ResourceUsage> before = new LinkedHashMap<>();
     private final boolean isSupported;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
-     * Records how many threads and file descriptors each ready node holds. {@code patience} is how long {@link
+     * Records how many threads and file descriptors each ready node holds. {@code timeout} is how long {@link
      * #demandNone} waits for the counts to return near these values.
      */
-    Leaks(List<NodeProcess> nodes, Duration patience) {
-        this.patience = patience;
+    Leaks(List<NodeProcess> nodes, Duration timeout) {
+        this.timeout = timeout;
         nodes.forEach(node -> node.resourceUsage().ifPresent(now -> before.put(node, now)));
         isSupported = before.size() == nodes.size();
     }
@@ -54,7 +54,7 @@ final class Leaks {
             Await.until(
                     () -> "node " + node.id() + " releases its resources: " + first + " when it was ready, "
                             + node.resourceUsage().map(ResourceUsage::toString).orElse("nothing") + " at the end",
-                    patience,
+                    timeout,
                     () -> node.resourceUsage().filter(now -> now.within(most)).isPresent());
         });
     }

@@ -20,7 +20,7 @@ import org.opentest4j.TestAbortedException;
  * {@code mariadb-install-db} on the {@code PATH}, and reads no option file.
  */
 public final class MariaDbServer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
     private final FreePort port = FreePort.lease();
@@ -61,7 +61,7 @@ public final class MariaDbServer implements AutoCloseable {
             Process install =
                     launch("mariadb-install-db", "--auth-root-authentication-method=normal", "--skip-test-db");
             server = install;
-            Await.until("the end of mariadb-install-db", PATIENCE, () -> !install.isAlive());
+            Await.until("the end of mariadb-install-db", TIMEOUT, () -> !install.isAlive());
             if (install.exitValue() != 0) {
                 throw new IllegalStateException("mariadb-install-db failed: " + output());
             }
@@ -85,7 +85,7 @@ public final class MariaDbServer implements AutoCloseable {
         if (server != null) {
             server.destroyForcibly()
                     .onExit()
-                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
             server = null;
         }
@@ -104,7 +104,7 @@ public final class MariaDbServer implements AutoCloseable {
         server = started;
         Await.until(
                 "the start of MariaDB",
-                PATIENCE,
+                TIMEOUT,
                 () -> !started.isAlive() || output().contains("ready for connections"));
         if (!started.isAlive()) {
             throw new IllegalStateException("mariadbd failed: " + output());

@@ -22,22 +22,22 @@ public final class NodeClient {
     private static final String SESSION = "Muster-Session";
 
     private final int port;
-    private final Duration patience;
+    private final Duration timeout;
     private final @Nullable AtomicReference<String> session;
 
     /**
      * Creates a client.
      *
      * @param port HTTP port on the loopback address
-     * @param patience the response timeout
+     * @param timeout the response timeout
      */
-    public NodeClient(int port, Duration patience) {
-        this(port, patience, null);
+    public NodeClient(int port, Duration timeout) {
+        this(port, timeout, null);
     }
 
-    private NodeClient(int port, Duration patience, @Nullable AtomicReference<String> session) {
+    private NodeClient(int port, Duration timeout, @Nullable AtomicReference<String> session) {
         this.port = port;
-        this.patience = patience;
+        this.timeout = timeout;
         this.session = session;
     }
 
@@ -50,7 +50,7 @@ public final class NodeClient {
      * @return a client
      */
     public NodeClient in(AtomicReference<String> kept) {
-        return new NodeClient(port, patience, kept);
+        return new NodeClient(port, timeout, kept);
     }
 
     /**
@@ -111,7 +111,7 @@ public final class NodeClient {
         }
         try {
             HttpResponse<String> response =
-                    HTTP.send(request.timeout(patience).build(), HttpResponse.BodyHandlers.ofString());
+                    HTTP.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
             if (session != null) {
                 response.headers().firstValue(SESSION).ifPresent(session::set);
             }

@@ -30,9 +30,9 @@ public final class NodeProcess {
     /** The exit code after SIGKILL: 128 plus the signal number. */
     public static final int KILLED = 137;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
-    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(2);
-    private static final Duration SYSTEM_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SYSTEM_TIMEOUT = Duration.ofSeconds(20);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
     /**
@@ -170,7 +170,7 @@ public final class NodeProcess {
             return;
         }
         try {
-            current.destroyForcibly().onExit().get(SYSTEM_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            current.destroyForcibly().onExit().get(SYSTEM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while killing node " + id, e);
@@ -182,23 +182,23 @@ public final class NodeProcess {
     /**
      * Sends SIGTERM and waits for the process to exit.
      *
-     * @param patience the timeout
+     * @param timeout the longest time to wait
      * @return true if it exited in time
      */
-    public boolean stop(Duration patience) {
+    public boolean stop(Duration timeout) {
         process().destroy();
-        return ended(patience);
+        return ended(timeout);
     }
 
     /**
      * Waits for the process to exit.
      *
-     * @param patience the timeout
+     * @param timeout the longest time to wait
      * @return true if it has ended
      */
-    public boolean ended(Duration patience) {
+    public boolean ended(Duration timeout) {
         try {
-            return process().waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return process().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the exit of node " + id, e);
@@ -208,13 +208,13 @@ public final class NodeProcess {
     /** Sends SIGSTOP and waits until the system reports the process as stopped. */
     public void pause() {
         signal("STOP");
-        Await.until("node " + id + " is stopped", SYSTEM_PATIENCE, this::paused);
+        Await.until("node " + id + " is stopped", SYSTEM_TIMEOUT, this::paused);
     }
 
     /** Sends SIGCONT and waits until the process runs again. */
     public void resume() {
         signal("CONT");
-        Await.until("node " + id + " runs again", SYSTEM_PATIENCE, () -> !paused());
+        Await.until("node " + id + " runs again", SYSTEM_TIMEOUT, () -> !paused());
     }
 
     /**
@@ -259,7 +259,7 @@ public final class NodeProcess {
      * @return a client
      */
     public NodeClient http() {
-        return new NodeClient(httpPort, PATIENCE);
+        return new NodeClient(httpPort, TIMEOUT);
     }
 
     /**
@@ -268,7 +268,7 @@ public final class NodeProcess {
      * @return whether {@code /health/ready} answers 200
      */
     public boolean ready() {
-        return http().within(SHORT_PATIENCE).get("/health/ready").code() == 200;
+        return http().within(SHORT_TIMEOUT).get("/health/ready").code() == 200;
     }
 
     /**
@@ -277,7 +277,7 @@ public final class NodeProcess {
      * @return answer of {@code /muster/status}
      */
     public Answer status() {
-        return http().within(SHORT_PATIENCE).get("/muster/status");
+        return http().within(SHORT_TIMEOUT).get("/muster/status");
     }
 
     /**

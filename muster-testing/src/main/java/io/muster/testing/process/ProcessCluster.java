@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * </ul>
  */
 public final class ProcessCluster implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofMinutes(4);
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
     private static final int SHOWN_LINES = 25;
     private static final int CLOSED_PORT = 1;
 
@@ -210,7 +210,7 @@ public final class ProcessCluster implements AutoCloseable {
      * @param node a running node
      */
     public void awaitReady(NodeProcess node) {
-        Await.until("node " + node.id() + " is ready", START_PATIENCE, () -> {
+        Await.until("node " + node.id() + " is ready", START_TIMEOUT, () -> {
             if (!node.alive()) {
                 throw new AssertionError("node " + node.id() + " exited with code " + node.exitCode());
             }
@@ -236,7 +236,7 @@ public final class ProcessCluster implements AutoCloseable {
      */
     public NodeProcess leader(Collection<NodeProcess> among) {
         List<NodeProcess> found = new ArrayList<>();
-        Await.until("the nodes " + among + " agree on a leader among them", LEADER_PATIENCE, () -> {
+        Await.until("the nodes " + among + " agree on a leader among them", LEADER_TIMEOUT, () -> {
             TreeSet<String> named = among.stream()
                     .map(node -> node.status().field("leaderId"))
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -254,7 +254,7 @@ public final class ProcessCluster implements AutoCloseable {
      * @throws AssertionError if the nodes do not catch up with each other, or the replicas differ
      */
     public void awaitEqualDigests() {
-        Await.until("all nodes have applied the same index", LEADER_PATIENCE, () -> {
+        Await.until("all nodes have applied the same index", LEADER_TIMEOUT, () -> {
             List<Answer> all = nodes.stream().map(NodeProcess::status).toList();
             long applied = all.stream()
                     .map(status -> status.field("appliedIndex"))

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 
 /** Counts the responses that the callers of a run have received. Thread-safe. */
 public final class Progress {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int UNEXPECTED_KEPT = 20;
 
     private final Map<Verdict, Long> outcomes = new EnumMap<>(Verdict.class);
@@ -72,7 +72,7 @@ public final class Progress {
      */
     public void await(int more) {
         long goal = writes() + more;
-        Await.until(more + " more writes were acknowledged", PATIENCE, () -> writes() >= goal);
+        Await.until(more + " more writes were acknowledged", TIMEOUT, () -> writes() >= goal);
     }
 
     /**

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  */
 public final class Run implements AutoCloseable {
     private static final int WRITES_BETWEEN_FAULTS = 50;
-    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(90);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
     /** Matches signs of programming errors in the output of a node. */
     private static final Pattern ERRORS = Pattern.compile("AssertionError|InvariantViolation|OutOfMemoryError"
             + "|StackOverflowError|NullPointerException|ClassCastException|OutOfBoundsException|MUSTER-9\\d\\d\\d");
@@ -64,8 +64,8 @@ public final class Run implements AutoCloseable {
     /**
      * The settings for the client load that a test puts on the cluster.
      *
-     * @param callers the number of clients; the last two use any node that responds, and each of the others keeps to
-     *     one node. With {@code workloads * nodes + 2} clients, each workload has a client on each node
+     * @param callers the number of clients. Two of them send to any node that responds. Each other client runs one
+     *     workload against one fixed node, so covering all combinations takes {@code workloads * nodes + 2} clients
      * @param pause the time that each client waits between two operations
      * @param patience the response timeout
      * @param seed the seed for the random choices made when faults are injected
@@ -98,12 +98,12 @@ public final class Run implements AutoCloseable {
      * @return the run
      */
     public static Run start(String name, ProcessCluster cluster, Load load, List<Workload> workloads) {
-        return start(name, cluster, load, workloads, ReadinessWatch.PACE, Leaks.PATIENCE);
+        return start(name, cluster, load, workloads, ReadinessWatch.PACE, Leaks.TIMEOUT);
     }
 
     /**
      * Starts a test run with custom timing, so that a test can finish sooner. {@code pace} is the minimum time between
-     * two checks that a ready node serves reads. {@code patience} is how long the final leak check waits for nodes to
+     * two checks that a ready node serves reads. {@code leakTimeout} is how long the leak check waits for nodes to
      * release threads and file descriptors.
      */
     static Run start(
@@ -112,11 +112,11 @@ public final class Run implements AutoCloseable {
             Load load,
             List<Workload> workloads,
             Duration pace,
-            Duration patience) {
+            Duration leakTimeout) {
         Leaks leaks;
         try {
             cluster.awaitReady();
-            leaks = new Leaks(cluster.nodes(), patience);
+            leaks = new Leaks(cluster.nodes(), leakTimeout);
             workloads.forEach(workload -> workload.prepare(cluster));
         } catch (AssertionError | RuntimeException e) {
             throw cluster.failure(e);
@@ -303,7 +303,7 @@ public final class Run implements AutoCloseable {
     private void stop() {
         progress.stop();
         threads.forEach(LockSupport::unpark);
-        long deadline = System.nanoTime() + JOIN_PATIENCE.toNanos();
+        long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         for (Thread thread : threads) {
             try {
                 boolean ended = thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));

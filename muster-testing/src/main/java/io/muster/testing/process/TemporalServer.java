@@ -14,7 +14,7 @@ import org.opentest4j.TestAbortedException;
 
 /** Temporal's development server, in memory and on loopback. It uses {@code temporal} on the {@code PATH}. */
 public final class TemporalServer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final FreePort port = FreePort.lease();
     private final Path log;
@@ -52,7 +52,7 @@ public final class TemporalServer implements AutoCloseable {
         try {
             TemporalServer server = new TemporalServer(program, namespaces);
             try {
-                Await.until("Temporal has started", PATIENCE, server::started);
+                Await.until("Temporal has started", TIMEOUT, server::started);
             } catch (RuntimeException | AssertionError e) {
                 server.close();
                 throw e;

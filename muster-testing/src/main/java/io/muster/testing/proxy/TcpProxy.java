@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class TcpProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int BACKLOG = 256;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final FreePort port = FreePort.lease();
     private final int target;
@@ -124,7 +124,7 @@ public final class TcpProxy implements AutoCloseable {
             close(last.server());
             try {
                 // The system releases the port only once no thread is blocked in accept().
-                if (!last.thread().join(PATIENCE)) {
+                if (!last.thread().join(TIMEOUT)) {
                     throw new IllegalStateException("proxy " + forth.name() + " did not stop listening");
                 }
             } catch (InterruptedException e) {

@@ -426,7 +426,7 @@ public final class SimDisk implements LogDevice {
                 file.failForce(failure);
                 throw breaks(name + ": " + IO_ERROR);
             }
-            if (forcing == Failpoint.FORCE_BATCH && file.awaitsBatch()) {
+            if (forcing == Failpoint.FORCE_BATCH && file.hasUnsyncedBatch()) {
                 epoch++;
                 file.force(epoch);
             } else {

@@ -92,10 +92,10 @@ final class SimFile {
     }
 
     /**
-     * Returns whether the last unsynced write is a batch of log records. The length of a batch is always a multiple of
-     * the sector size. This distinguishes a batch from the write that erases a segment's footer.
+     * Returns whether the last write to this file holds log records and has not been synced. The log pads such writes
+     * to whole sectors, so the length tells them apart from the write that erases a segment's footer.
      */
-    boolean awaitsBatch() {
+    boolean hasUnsyncedBatch() {
         return !pending.isEmpty() && pending.getLast().bytes.length % SECTOR == 0;
     }
 

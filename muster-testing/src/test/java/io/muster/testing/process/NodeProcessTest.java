@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests process control, with a shell in place of a node. */
 class NodeProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -66,22 +66,22 @@ class NodeProcessTest {
     void stopReportsWhetherTheProcessExitedOnSigterm() {
         NodeProcess stubborn = node("trap '' TERM; echo up; while true; do sleep 1; done");
         stubborn.start();
-        Await.until("the trap is set", PATIENCE, () -> stubborn.printed().contains("up"));
+        Await.until("the trap is set", TIMEOUT, () -> stubborn.printed().contains("up"));
         assertFalse(stubborn.stop(Duration.ofMillis(300)));
         stubborn.kill();
         NodeProcess polite = node("exec sleep 1000");
         polite.start();
-        assertTrue(polite.stop(PATIENCE));
+        assertTrue(polite.stop(TIMEOUT));
     }
 
     @Test
     void processOutputIsAvailableBothForTheLatestRunAndForAllRuns() {
         NodeProcess node = node("echo life $$");
         node.start();
-        assertTrue(node.ended(PATIENCE));
+        assertTrue(node.ended(TIMEOUT));
         String first = node.printed();
         node.start();
-        assertTrue(node.ended(PATIENCE));
+        assertTrue(node.ended(TIMEOUT));
         String second = node.printed();
         assertTrue(first.startsWith("life ") && second.startsWith("life "), first + second);
         assertEquals(first + second, node.tail());
@@ -93,12 +93,12 @@ class NodeProcessTest {
         String noise = "yes noise | head -n 20000; ";
         NodeProcess node = node(noise + "echo life $$; " + noise);
         node.start();
-        assertTrue(node.ended(PATIENCE));
+        assertTrue(node.ended(TIMEOUT));
         String first = node.firstLine("life").orElseThrow();
         long between = node.printedBytes();
         assertEquals(Optional.empty(), node.firstLine("life", between));
         node.start();
-        assertTrue(node.ended(PATIENCE));
+        assertTrue(node.ended(TIMEOUT));
         String second = node.firstLine("life", between).orElseThrow();
         assertNotEquals(first, second);
         assertEquals(Optional.of(second), node.firstLine("life"));
@@ -111,7 +111,7 @@ class NodeProcessTest {
             NodeProcess node = node(Path.of(arguments[0]), "echo pid $$; exec sleep 1000");
             node.start();
             Await.until(
-                    "the node has told its pid", PATIENCE, () -> node.printed().endsWith("\n"));
+                    "the node has told its pid", TIMEOUT, () -> node.printed().endsWith("\n"));
             System.out.println(node.printed().strip().substring("pid ".length()));
             System.out.flush();
             Runtime.getRuntime().halt(1);
@@ -130,7 +130,7 @@ class NodeProcessTest {
                 .start();
         long pid =
                 Long.parseLong(new String(starter.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip());
-        Await.until("node " + pid + " is gone", PATIENCE, () -> ProcessHandle.of(pid)
+        Await.until("node " + pid + " is gone", TIMEOUT, () -> ProcessHandle.of(pid)
                 .filter(ProcessHandle::isAlive)
                 .isEmpty());
     }

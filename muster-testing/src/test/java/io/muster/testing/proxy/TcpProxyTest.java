@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the proxy with plain sockets. */
 class TcpProxyTest {
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final List<Socket> sockets = new ArrayList<>();
 
@@ -38,7 +38,7 @@ class TcpProxyTest {
     @BeforeEach
     void listen() throws IOException {
         server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        server.setSoTimeout(PATIENCE_MILLIS);
+        server.setSoTimeout(TIMEOUT_MILLIS);
         proxy = new TcpProxy(server.getLocalPort());
     }
 
@@ -57,7 +57,7 @@ class TcpProxyTest {
 
     private Socket kept(Socket socket) throws IOException {
         sockets.add(socket);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -70,7 +70,7 @@ class TcpProxyTest {
     }
 
     private void await(BooleanSupplier condition) {
-        Await.until("it is so: " + proxy.forth() + " " + proxy.back(), Duration.ofMillis(PATIENCE_MILLIS), condition);
+        Await.until("it is so: " + proxy.forth() + " " + proxy.back(), Duration.ofMillis(TIMEOUT_MILLIS), condition);
     }
 
     private static void say(Socket socket, String text) throws IOException {

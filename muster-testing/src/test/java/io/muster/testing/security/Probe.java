@@ -25,7 +25,7 @@ import java.util.TreeMap;
 
 /** Asks a node on loopback for its identity, as a joining node does, with any credentials and any node id. */
 final class Probe implements Transport.Receiver {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private boolean identified;
 
@@ -39,7 +39,7 @@ final class Probe implements Transport.Receiver {
     static boolean answered(int port, String claimedId, MusterConfig credentials) {
         LocalNode self =
                 new LocalNode(claimedId, ClusterId.UNKNOWN, credentials.node().clusterName(), 1, 0);
-        LinkTiming timing = LinkTiming.of(Duration.ofSeconds(1), PATIENCE, PATIENCE);
+        LinkTiming timing = LinkTiming.of(Duration.ofSeconds(1), TIMEOUT, TIMEOUT);
         TransportConfig config = new TransportConfig(
                 "127.0.0.1",
                 0,
@@ -53,7 +53,7 @@ final class Probe implements Transport.Receiver {
         Probe probe = new Probe();
         try (NioTransport transport = NioTransport.open(config, System::nanoTime, new Random(1))) {
             transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", port)));
-            Await.until("the probe ends", PATIENCE, () -> {
+            Await.until("the probe ends", TIMEOUT, () -> {
                 transport.poll(10_000_000, probe);
                 return Arrays.stream(DisconnectReason.values())
                         .anyMatch(

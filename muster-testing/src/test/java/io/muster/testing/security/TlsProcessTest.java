@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class TlsProcessTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PLANTED = "planted-value-4711";
 
     @TempDir
@@ -96,7 +96,7 @@ class TlsProcessTest {
         cluster.nodes()
                 .forEach(node -> Await.until(
                         node + " has the value",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> node.http().get("/last").body().equals(value)));
     }
 
@@ -113,7 +113,7 @@ class TlsProcessTest {
         third.start();
         Await.until(
                 "the node is rejected repeatedly: " + reason,
-                PATIENCE,
+                TIMEOUT,
                 () -> rejections.getAsLong() >= before + 4 && third.status().ok());
         assertEquals(0, metric(third, "muster_transport_established_total"));
         assertNotEquals("written without " + reason, third.http().get("/last").body());
@@ -146,19 +146,19 @@ class TlsProcessTest {
                     cluster.nodes()
                             .forEach(node -> Await.until(
                                     node + " reloads",
-                                    PATIENCE,
+                                    TIMEOUT,
                                     () -> metric(node, "muster_tls_reloads_total") >= reloads));
                 }
                 // The last step drops the credentials with which the first connections were made.
                 cluster.nodes()
                         .forEach(node -> Await.until(
                                 node + " reconnects",
-                                PATIENCE,
+                                TIMEOUT,
                                 () -> metric(node, "muster_transport_established_total") >= 8));
                 long before = written.get();
                 Await.until(
                         "the writes go on",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> written.get() > before + 20 || writers.stream().anyMatch(CompletableFuture::isDone));
             } finally {
                 running.set(false);
@@ -221,7 +221,7 @@ class TlsProcessTest {
         third.kill();
         configure("n3", ofSecond);
         third.start();
-        assertTrue(third.ended(PATIENCE) && third.printed().contains("not for node 'n3'"), third::printed);
+        assertTrue(third.ended(TIMEOUT) && third.printed().contains("not for node 'n3'"), third::printed);
         assertFalse(Probe.answered(cluster.node("n1").clusterPort(), "n3", Probe.config("n2", ofSecond)));
         assertEquals(1, metric(cluster.node("n1"), "wrong_certificate"));
         assertFalse(traffic.contains(PLANTED));

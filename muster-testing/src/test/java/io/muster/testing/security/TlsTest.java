@@ -78,12 +78,12 @@ class TlsTest {
     }
 
     private static void write(MusterNode node, String text) {
-        node.awaitLeader(Probe.PATIENCE);
+        node.awaitLeader(Probe.TIMEOUT);
         byte[] command = text.getBytes(StandardCharsets.UTF_8);
         assertArrayEquals(
                 command,
                 node.group("default")
-                        .call(command, WriteOptions.of(Probe.PATIENCE))
+                        .call(command, WriteOptions.of(Probe.TIMEOUT))
                         .bytes());
     }
 
@@ -93,7 +93,7 @@ class TlsTest {
         assertFalse(Probe.answered(port(1), claimedId, credentials), reason);
         Await.until(
                 "the node counts " + reason,
-                Probe.PATIENCE,
+                Probe.TIMEOUT,
                 () -> nodes.get(1).metrics().get(counter) > before);
     }
 
@@ -157,7 +157,7 @@ class TlsTest {
         assertTrue(Probe.answered(port(1), "x", Probe.config("x", SECURED)));
         Await.until(
                 "all connections are closed",
-                Probe.PATIENCE,
+                Probe.TIMEOUT,
                 () -> node.metrics().get("muster_transport_connections") == 0);
         write(node, "still running");
     }
@@ -181,7 +181,7 @@ class TlsTest {
             byte[] large = PLANTED.repeat(50_000).getBytes(StandardCharsets.UTF_8);
             var unused = nodes.get(2).requests().serve("echo", CompletableFuture::completedFuture);
             List<CompletableFuture<byte[]>> echoes = Stream.generate(
-                            () -> nodes.get(1).requests().send("n2", "echo", large, Probe.PATIENCE))
+                            () -> nodes.get(1).requests().send("n2", "echo", large, Probe.TIMEOUT))
                     .limit(4)
                     .toList();
             echoes.forEach(echo -> assertArrayEquals(large, echo.join()));
@@ -201,7 +201,7 @@ class TlsTest {
                 nodes.values().forEach(node -> write(node, "before a restart"));
                 nodes.get(i).close();
                 MusterNode restarted = start(i, Map.of("muster.auth.secret", SECRET, "muster.tls.mode", mode), peers);
-                Await.until("all are connected", Probe.PATIENCE, () -> nodes.values().stream()
+                Await.until("all are connected", Probe.TIMEOUT, () -> nodes.values().stream()
                         .allMatch(node -> node.metrics().get("muster_members_healthy") == 3));
                 assertEquals(mode.equals("optional"), restarted.status().warning() != null);
             }
@@ -219,14 +219,14 @@ class TlsTest {
         start(2, SECURED, peers);
         write(node, "both have the secret");
         TestCa.replace(file, "truncated");
-        Await.until("the node reports the file", Probe.PATIENCE, () -> String.valueOf(
+        Await.until("the node reports the file", Probe.TIMEOUT, () -> String.valueOf(
                         node.status().warning())
                 .startsWith("MUSTER-0722"));
         assertFalse(node.status().warning().contains("truncated"));
         write(node, "the old secret still holds");
         TestCa.replace(file, OTHER);
         Await.until(
-                "the peer is disconnected", Probe.PATIENCE, () -> node.metrics().get("muster_members_healthy") == 1);
+                "the peer is disconnected", Probe.TIMEOUT, () -> node.metrics().get("muster_members_healthy") == 1);
         assertNull(node.status().warning());
     }
 }

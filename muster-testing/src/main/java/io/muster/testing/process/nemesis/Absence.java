@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param writes number of writes to acknowledge while the node is down; more than the snapshot interval
  */
 public record Absence(String node, int writes) implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String SNAPSHOT = "fetched a snapshot of group ";
     private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
     /**
@@ -35,7 +35,7 @@ public record Absence(String node, int writes) implements Nemesis {
     public Strike strike(Scene scene) {
         NodeProcess victim = scene.cluster().node(node);
         long held = Long.parseLong(victim.status().field("lastIndex"));
-        Scene.demand(victim.stop(PATIENCE), "node " + node + " did not exit after SIGTERM");
+        Scene.demand(victim.stop(TIMEOUT), "node " + node + " did not exit after SIGTERM");
         for (int left = writes; left > 0; left -= PART) {
             scene.progress().await(Math.min(left, PART));
         }
@@ -47,8 +47,7 @@ public record Absence(String node, int writes) implements Nemesis {
         Scene.demand(fetched.find(), "node " + node + " did not fetch a snapshot: " + writes + " writes are too few");
         long covered = Long.parseLong(fetched.group(1));
         // While a batch is being applied, the status repeats the previous applied index.
-        Await.until(
-                "node " + node + " has applied entries after " + covered, PATIENCE, () -> applied(victim) > covered);
+        Await.until("node " + node + " has applied entries after " + covered, TIMEOUT, () -> applied(victim) > covered);
         long applied = applied(victim);
         Scene.demand(
                 held < covered && covered < applied,

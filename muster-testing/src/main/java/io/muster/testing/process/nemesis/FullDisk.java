@@ -23,7 +23,7 @@ import java.util.Optional;
  *     user cannot mount
  */
 public record FullDisk(List<SmallDisk> disks) implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int CHUNK = 64 << 10;
 
     /** Makes an immutable copy of {@code disks}. */
@@ -53,7 +53,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         try {
             Duration unused = scene.progress().takeGap();
             // Its log still has one or two preallocated segments.
-            Await.until("node " + victim.id() + " has transferred leadership", PATIENCE, () -> victim.firstLine(
+            Await.until("node " + victim.id() + " has transferred leadership", TIMEOUT, () -> victim.firstLine(
                             "LeadershipTransferred[", before)
                     .isPresent());
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
@@ -63,7 +63,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
             Scene.demand(
                     ready.contains("MUSTER-0201"), "node " + victim.id() + " does not report a full disk: " + ready);
             // It transferred leadership with some space left, and replicates until that is used up.
-            Await.until("the log of node " + victim.id() + " stops growing", PATIENCE, () -> {
+            Await.until("the log of node " + victim.id() + " stops growing", TIMEOUT, () -> {
                 long held = last(victim);
                 scene.progress().await(Target.WRITES);
                 return last(victim) == held && held < last(next);

@@ -31,7 +31,7 @@ import java.util.List;
  * @param silent number of idle connections to each node; more than a node accepts
  */
 public record Garbage(int silent) implements Nemesis {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     /**
      * The number of idle connections that this fault opens to a node from each loopback source address. The number is
      * kept low so that these connections do not block handshakes between the real nodes.
@@ -144,8 +144,7 @@ public record Garbage(int silent) implements Nemesis {
                 byte[] address = {127, 0, 1, (byte) (1 + number / PER_ADDRESS % ADDRESSES)};
                 socket.bind(new InetSocketAddress(InetAddress.getByAddress(address), 0));
             }
-            socket.connect(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clusterPort()), PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clusterPort()), TIMEOUT_MILLIS);
         } catch (IOException e) {
             close(socket);
             throw new UncheckedIOException("cannot connect to the cluster port of node " + node.id(), e);
@@ -161,7 +160,7 @@ public record Garbage(int silent) implements Nemesis {
     private static void awaitClosed(NodeProcess node, Socket socket) {
         byte[] goodbye = new byte[1 << 10];
         try {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             while (socket.getInputStream().read(goodbye) >= 0) {
                 // Discard any refusal message.
             }

@@ -18,7 +18,7 @@ import java.util.List;
  * @param form the shape of the partition
  */
 public record Partition(Form form) implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The kinds of network partition that this fault can create. */
     public enum Form {
@@ -56,10 +56,10 @@ public record Partition(Form form) implements Nemesis {
         List<Link.Counts> before = cut.stream().map(Link::counts).toList();
         cut.forEach(scene.random().nextBoolean() ? Link::hold : Link::vanish);
         try {
-            Await.until("the cut links " + cut + " have blocked traffic", PATIENCE, () -> caught(cut, before));
+            Await.until("the cut links " + cut + " have blocked traffic", TIMEOUT, () -> caught(cut, before));
             Target.awaitProgressWithout(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
             if (form == Form.ISOLATE_LEADER || form == Form.ISOLATE_FOLLOWER) {
-                Await.until(alone.id() + " reports that it is not ready", PATIENCE, () -> !alone.ready());
+                Await.until(alone.id() + " reports that it is not ready", TIMEOUT, () -> !alone.ready());
             }
         } finally {
             cluster.links().pass();

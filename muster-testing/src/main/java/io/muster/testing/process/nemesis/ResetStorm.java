@@ -15,7 +15,7 @@ import java.util.List;
  * @param times number of breaks
  */
 public record ResetStorm(int times) implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int CUT_WITHIN = 200;
 
     @Override
@@ -31,7 +31,7 @@ public record ResetStorm(int times) implements Nemesis {
             Link link = links.get(scene.random().nextInt(links.size()));
             Await.until(
                     "link " + link + " is connected",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> link.counts().connections() > 0);
             switch (scene.random().nextInt(3)) {
                 case 0 -> broken += link.reset();
@@ -48,7 +48,7 @@ public record ResetStorm(int times) implements Nemesis {
     private static int cut(Link link, int bytes) {
         long before = link.counts().cuts();
         link.cutAfter(bytes);
-        Await.until("link " + link + " was cut", PATIENCE, () -> link.counts().cuts() > before);
+        Await.until("link " + link + " was cut", TIMEOUT, () -> link.counts().cuts() > before);
         return 1;
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
  * the stopped nodes.
  */
 public record RollingRestart() implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String HANDED_OVER = "LeadershipTransferred[";
 
     @Override
@@ -44,7 +44,7 @@ public record RollingRestart() implements Nemesis {
     private static String restart(Scene scene, NodeProcess node) {
         boolean leads = node.status().field("role").equals("LEADER");
         Duration before = scene.progress().takeGap();
-        Scene.demand(node.stop(PATIENCE), "node " + node.id() + " did not exit after SIGTERM");
+        Scene.demand(node.stop(TIMEOUT), "node " + node.id() + " did not exit after SIGTERM");
         Scene.demand(
                 !leads || node.firstLine(HANDED_OVER).isPresent(),
                 "node " + node.id() + " was the leader and did not transfer leadership");

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param node id of the node
  */
 public record Wipe(String node) implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     public String kind() {
@@ -56,7 +56,7 @@ public record Wipe(String node) implements Nemesis {
      */
     private void awaitRole(Map<NodeProcess, Long> since, String role) {
         String told = "node=" + node + ", role=" + role + "]";
-        Await.until("a node logs: " + told, PATIENCE, () -> since.entrySet().stream()
+        Await.until("a node logs: " + told, TIMEOUT, () -> since.entrySet().stream()
                 .anyMatch(other ->
                         other.getKey().firstLine(told, other.getValue()).isPresent()));
     }
