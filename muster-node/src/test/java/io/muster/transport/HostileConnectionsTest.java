@@ -254,7 +254,9 @@ class HostileConnectionsTest {
             for (int i = 0; i < 1000; i++) {
                 LinkFrames.putPing(i, pings);
             }
-            for (int i = 0; i < 500; i++) {
+            // The replies must exceed the socket buffers, also on a host that allows large ones.
+            int rounds = 2000;
+            for (int i = 0; i < rounds; i++) {
                 n2.say(pings.duplicate().flip());
                 transports.turn();
             }
@@ -264,7 +266,9 @@ class HostileConnectionsTest {
                 transports.turns(10);
             }
             // A reply is as long as a ping, so an unbounded send buffer would return as many bytes as were sent.
-            assertTrue(received < 500L * pings.capacity(), "received " + received + " bytes");
+            long sent = (long) rounds * pings.capacity();
+            assertTrue(received > pings.capacity() && received < sent / 2, "received " + received + " of " + sent);
+            assertFalse(n2.isEnded());
             assertTrue(n1.sees(n3));
         }
     }
