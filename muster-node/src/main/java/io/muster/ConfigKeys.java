@@ -194,8 +194,8 @@ public final class ConfigKeys {
     public static final Key READ_DEFAULT = RuntimeKeys.READ_DEFAULT.definition();
 
     /**
-     * The key {@code muster.clock.max-drift}: maximum drift between two members' clocks within 250 ms that {@code
-     * lease} reads tolerate.
+     * The key {@code muster.clock.max-drift}: how far two members' clocks may drift apart during any period of 250 ms.
+     * The safety of {@code lease} reads depends on this bound.
      */
     public static final Key CLOCK_DRIFT = ClusterKeys.CLOCK_MAX_DRIFT.definition();
 

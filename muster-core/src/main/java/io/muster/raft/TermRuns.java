@@ -16,7 +16,7 @@ public final class TermRuns {
     private int count = 1;
     private long lastIndex;
 
-    /** Creates an empty log that starts at index 1. */
+    /** Creates the term table of an empty log, whose first entry will have index 1. */
     public TermRuns() {}
 
     /**

@@ -40,7 +40,7 @@ public interface ClientSession {
     }
 
     /**
-     * Returns one token for each group that this session has used. A token holds the latest log position that the
+     * Returns one token for each group that this session tracks. A token holds the latest log position that the
      * client has seen in its group.
      *
      * @return the tokens, with the most recently used group last

@@ -59,7 +59,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void aCleanlyClosedLogWithTrailingGarbageReopensWithItsEntriesInANewSegment() {
+    void recoveryCopiesTheEntriesToANewSegmentIfACleanlyClosedLogHasTrailingGarbage() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
         log.close();

@@ -184,8 +184,8 @@ public final class RequestRouter {
      * Returns whether the handler of a request topic is Muster's own code, which runs on the internal pool of platform
      * threads.
      *
-     * <p>The {@code muster.entities} topics do not count. Their handlers pass each request to application code on
-     * another thread, so the internal pool would only add a thread switch.
+     * <p>The {@code muster.entities} topics are excluded. Their handlers only pass each request on to another
+     * thread, so they need no thread of that pool.
      */
     private static boolean isOwnWork(String topic) {
         return topic.startsWith("muster.") && !topic.startsWith("muster.entities");

@@ -315,7 +315,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** After a crash, only the group's data shows which members could still form its quorum. */
     @Test
-    void nodeRecordsInTheRaftLogThatItStoppedADeletedGroupBeforeErasingTheGroup() {
+    void nodeErasesADeletedGroupOnlyAfterConfirmingTheDeletionInTheRaftLog() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         List<String> steps = new CopyOnWriteArrayList<>();

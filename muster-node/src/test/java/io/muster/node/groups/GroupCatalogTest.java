@@ -164,7 +164,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void deletedGroupStaysListedUntilEveryVoterHasStoppedItsReplica() {
+    void deletionOfAGroupThatLostItsQuorumCompletesOnceAllClusterVotersConfirmIt() {
         int id = create("a").id();
         members = Membership.ofVoters(1, 7, 8);
         order(new Delete(NAME, id));

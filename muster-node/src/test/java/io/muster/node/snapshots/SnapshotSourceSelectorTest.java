@@ -166,7 +166,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         for (int i = 0; i < 5; i++) {
             run(20);
         }
-        assertEquals(5, follower.reports.size(), "one time of patience for all groups");
+        assertEquals(5, follower.reports.size(), "all groups share one timeout");
         assertEquals(1, questionsTo(other));
         run(60_000);
         loses = this::noted;

@@ -343,7 +343,7 @@ class OfflineDataDirectoryTest extends WithCluster {
 
     /** Only the metadata recorded whether any peer has the data. */
     @Test
-    void offlineRepairOfDamagedMetadataIsRefusedInAOneNodeCluster() {
+    void offlineRepairOfDamagedLogAndMetadataIsRefusedInAOneNodeCluster() {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         cluster.stop(0);

@@ -34,7 +34,7 @@ import java.util.stream.LongStream;
 /** A production replica with an in-memory disk, which the search rebuilds by replaying moves. */
 final class Specimen extends ReplicaNodeView {
     private static final int GROUP = 1;
-    private static final int TIMEOUT = 1_000;
+    private static final int TICKS_PAST_ELECTION_TIMEOUT = 1_000;
     private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 100);
     // One entry per message and one message in flight. Larger limits would only multiply the states.
     private static final ReplicationLimits LIMITS =
@@ -205,7 +205,7 @@ final class Specimen extends ReplicaNodeView {
     }
 
     private void campaign() {
-        now += TIMEOUT;
+        now += TICKS_PAST_ELECTION_TIMEOUT;
         preVoteRound = -1;
         step(new Input.Tick(now));
         enabled = preVoteRound >= 0;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RunTest {
     private static final Run.Load LOAD = new Run.Load(2, Duration.ofMillis(1), Duration.ofSeconds(20), 1);
     private static final Duration PACE = Duration.ofMillis(10);
-    private static final Duration TIMEOUT = Duration.ofMillis(200);
+    private static final Duration LEAK_TIMEOUT = Duration.ofMillis(200);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -104,7 +104,7 @@ class RunTest {
 
     private Report run(Fault fault, List<Nemesis> nemeses, List<Workload> workloads) {
         try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(1, directory, TinyService.command(fault));
-                Run run = Run.start("a run", cluster, LOAD, workloads, PACE, TIMEOUT)) {
+                Run run = Run.start("a run", cluster, LOAD, workloads, PACE, LEAK_TIMEOUT)) {
             nemeses.forEach(run::strike);
             run.progress().await(1);
             return run.finish();
