@@ -33,6 +33,7 @@ public final class NodeProcess {
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration SYSTEM_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
     /**
@@ -272,12 +273,36 @@ public final class NodeProcess {
     }
 
     /**
-     * Queries the node's status.
+     * Queries the node's status once, with a short timeout that suits polling.
      *
-     * @return answer of {@code /muster/status}
+     * @return answer of {@code /muster/status}, which is {@link Answer#LOST} if the node is too busy to respond in time
      */
     public Answer status() {
         return http().within(SHORT_TIMEOUT).get("/muster/status");
+    }
+
+    /**
+     * Returns a field of the node's status, repeating the request until the node responds.
+     *
+     * @param name the name of a field of {@code /muster/status}
+     * @return the text of the field, never empty
+     * @throws AssertionError if the node returns no status for 30 seconds, or the status lacks the field
+     */
+    public String statusField(String name) {
+        return statusField(name, STATUS_TIMEOUT);
+    }
+
+    String statusField(String name, Duration timeout) {
+        Answer[] last = new Answer[1];
+        Await.until(() -> "node " + this + " returns its status; the last answer was " + last[0], timeout, () -> {
+            last[0] = http().get("/muster/status");
+            return last[0].ok();
+        });
+        String value = last[0].field(name);
+        if (value.isEmpty()) {
+            throw new AssertionError("the status of node " + id + " has no '" + name + "' field: " + last[0]);
+        }
+        return value;
     }
 
     /**

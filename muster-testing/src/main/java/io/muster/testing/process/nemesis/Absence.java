@@ -34,7 +34,7 @@ public record Absence(String node, int writes) implements Nemesis {
     @Override
     public Strike strike(Scene scene) {
         NodeProcess victim = scene.cluster().node(node);
-        long held = Long.parseLong(victim.status().field("lastIndex"));
+        long held = Long.parseLong(victim.statusField("lastIndex"));
         Scene.demand(victim.stop(TIMEOUT), "node " + node + " did not exit after SIGTERM");
         for (int left = writes; left > 0; left -= PART) {
             scene.progress().await(Math.min(left, PART));
@@ -57,6 +57,6 @@ public record Absence(String node, int writes) implements Nemesis {
     }
 
     private static long applied(NodeProcess node) {
-        return Long.parseLong(node.status().field("appliedIndex"));
+        return Long.parseLong(node.statusField("appliedIndex"));
     }
 }

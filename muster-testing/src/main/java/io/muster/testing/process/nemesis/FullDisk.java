@@ -85,7 +85,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
     }
 
     private static long last(NodeProcess node) {
-        return Long.parseLong(node.status().field("appliedIndex"));
+        return Long.parseLong(node.statusField("appliedIndex"));
     }
 
     private static void fill(Path ballast) {

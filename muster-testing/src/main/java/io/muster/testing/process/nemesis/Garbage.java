@@ -48,7 +48,7 @@ public record Garbage(int silent) implements Nemesis {
     @Override
     public Strike strike(Scene scene) {
         NodeProcess leader = scene.cluster().leader();
-        String term = leader.status().field("term");
+        String term = leader.statusField("term");
         int closed = 0;
         for (NodeProcess node : scene.cluster().nodes()) {
             List<Socket> sockets = new ArrayList<>();
@@ -70,7 +70,7 @@ public record Garbage(int silent) implements Nemesis {
         }
         scene.cluster().awaitReady();
         NodeProcess now = scene.cluster().leader();
-        String then = now.status().field("term");
+        String then = now.statusField("term");
         Scene.demand(
                 now == leader && then.equals(term),
                 "invalid traffic changed the leader or term: " + leader.id() + " in term " + term + ", then " + now.id()

@@ -42,7 +42,7 @@ public record RollingRestart() implements Nemesis {
     }
 
     private static String restart(Scene scene, NodeProcess node) {
-        boolean leads = node.status().field("role").equals("LEADER");
+        boolean leads = node.statusField("role").equals("LEADER");
         Duration before = scene.progress().takeGap();
         Scene.demand(node.stop(TIMEOUT), "node " + node.id() + " did not exit after SIGTERM");
         Scene.demand(
