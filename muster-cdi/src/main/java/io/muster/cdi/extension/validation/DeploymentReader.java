@@ -142,7 +142,7 @@ public final class DeploymentReader {
             problems.error(
                     1502,
                     key,
-                    "is '" + raw + "', and nobody gives a value to what stands in it. Set that, or write a default:"
+                    "is '" + raw + "', but a property that it refers to is not set. Set it, or write a default:"
                             + " ${name:default}");
         }
     }
