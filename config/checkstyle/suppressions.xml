@@ -14,5 +14,5 @@
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
   <!-- Sample applications may have real doors and couriers. -->
-  <suppress checks="IllegalTokenText" files="[\\/](src[\\/]test|muster-runtimes|muster-helidon-example)[\\/]"/>
+  <suppress checks="IllegalTokenText" files="[\\/]muster-((cdi|services)[\\/]src[\\/]test|runtimes|helidon-example)[\\/]"/>
 </suppressions>

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * Replicated state is measured after a snapshot and a restart, so that log entries in memory do not count.
  */
 public final class CapacityBenchmark {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final Duration IDLE = Duration.ofSeconds(10);
     private static final int FEW = 12;
@@ -155,14 +155,14 @@ public final class CapacityBenchmark {
 
         long empty = heapAfterRestart();
         forEach(STORED, number -> cells().ref(key(number)).tell(cell -> cell.put(STATE)));
-        Await.until("all states are saved", PATIENCE, () -> metric("muster_entity_messages{state=\"queued\"}") == 0);
+        Await.until("all states are saved", TIMEOUT, () -> metric("muster_entity_messages{state=\"queued\"}") == 0);
         long saved = heapAfterRestart();
         print("saved entity, for each replica", saved - empty, 3 * STORED);
         long estimated = metric("muster_shard_bytes");
         print("  counted against muster.shard.max-bytes", estimated, 3 * STORED);
 
         forEach(STORED, number -> nodes.getFirst().workflows().start(Sleeper.class, key(number), STATE));
-        Await.until("all workflows sleep", PATIENCE, () -> metric("muster_workflows{state=\"waiting\"}") == 3 * STORED);
+        Await.until("all workflows sleep", TIMEOUT, () -> metric("muster_workflows{state=\"waiting\"}") == 3 * STORED);
         print("sleeping workflow, for each replica", heapAfterRestart() - saved, 3 * STORED);
         print("  counted against muster.shard.max-bytes", metric("muster_shard_bytes") - estimated, 3 * STORED);
         stop();
@@ -203,7 +203,7 @@ public final class CapacityBenchmark {
         for (Services services : nodes) {
             services.node()
                     .groups()
-                    .forEach(group -> services.node().administration().snapshot(group, PATIENCE));
+                    .forEach(group -> services.node().administration().snapshot(group, TIMEOUT));
         }
         startThree("state", FEW);
         return heap();
@@ -253,7 +253,7 @@ public final class CapacityBenchmark {
     private void settle() throws InterruptedException {
         for (Services services : nodes) {
             MusterNode node = services.node();
-            Await.until(node.id() + " is ready", PATIENCE, () -> node.groups().stream()
+            Await.until(node.id() + " is ready", TIMEOUT, () -> node.groups().stream()
                     .allMatch(group -> node.glance(group).ready()));
         }
         Thread.sleep(SETTLE);

@@ -32,7 +32,7 @@ final class JobBenchmark {
     private static final int SCHEDULES = 10_000;
     private static final int DEQUEUED = 3000;
     private static final Duration IDLE = Duration.ofSeconds(15);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Semaphore STARTED = new Semaphore(0);
 
     private final Path directory;
@@ -103,7 +103,7 @@ final class JobBenchmark {
         long begin = System.nanoTime();
         engine.enqueueAll(ids(JOBS));
         awaitStarts(JOBS);
-        Await.until("all jobs have ended", PATIENCE, engine::idle);
+        Await.until("all jobs have ended", TIMEOUT, engine::idle);
         double perSecond = JOBS * 1e9 / (System.nanoTime() - begin);
         Thread.sleep(Duration.ofMillis(1200));
         STARTED.drainPermits();
@@ -198,7 +198,7 @@ final class JobBenchmark {
     }
 
     private static void awaitStarts(int count) throws InterruptedException, TimeoutException {
-        if (!STARTED.tryAcquire(count, PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!STARTED.tryAcquire(count, TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new TimeoutException("only " + STARTED.availablePermits() + " of " + count + " jobs have started");
         }
     }

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 public final class StateBenchmark {
     private static final int BLOCK_BYTES = 64 << 10;
     private static final int ENTRIES = 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final Duration CALL = Duration.ofSeconds(30);
     private static final long LOOK_NANOS = 10_000_000;
 
@@ -111,7 +111,7 @@ public final class StateBenchmark {
                 Runtime.getRuntime().maxMemory() >> 20);
         MusterNode first = start(0);
         MusterNode second = start(1);
-        first.awaitLeader(PATIENCE);
+        first.awaitLeader(TIMEOUT);
         long expected = (gib << 30) / BLOCK_BYTES;
         for (int i = 0; i < ENTRIES; i++) {
             call(first, i == 0 ? expected : 0);
@@ -137,8 +137,8 @@ public final class StateBenchmark {
     private void measure(String what, BooleanSupplier done) {
         long start = System.nanoTime();
         while (!done.getAsBoolean()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new IllegalStateException("not " + what + " after " + PATIENCE + ": "
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new IllegalStateException("not " + what + " after " + TIMEOUT + ": "
                         + nodes.getLast().status());
             }
             LockSupport.parkNanos(LOOK_NANOS);

@@ -28,7 +28,7 @@ final class WorkflowBenchmark {
     private static final int OPENERS = 256;
     private static final int OPEN_PER_SECOND = 1000;
     private static final int OPEN_MAX = 10_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final AtomicLong keys = new AtomicLong();
     private final int rounds;
@@ -147,7 +147,7 @@ final class WorkflowBenchmark {
     }
 
     private long settledHeap(MusterWorkflows muster) throws InterruptedException {
-        Await.until("only the open workflows are left", PATIENCE, () -> muster.holdsOnly(open));
+        Await.until("only the open workflows are left", TIMEOUT, () -> muster.holdsOnly(open));
         // A waiting workflow keeps its thread for a second.
         Thread.sleep(Duration.ofMillis(1200));
         System.gc();

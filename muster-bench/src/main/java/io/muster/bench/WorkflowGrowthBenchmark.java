@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * with over 256 live runs treats every wait as a long one, so the first measurement crowds its shard and waits 1 ms.
  */
 public final class WorkflowGrowthBenchmark {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int BATCH = 4000;
     private static final int CROWD = 300;
     private static final int SHARDS = 12;
@@ -115,7 +115,7 @@ public final class WorkflowGrowthBenchmark {
     private static double loop(Services services, String key, int waits) throws Exception {
         long before = replayed(services);
         long begun = System.nanoTime();
-        services.workflows().execute(Loop.class, key, waits, PATIENCE);
+        services.workflows().execute(Loop.class, key, waits, TIMEOUT);
         double seconds = secondsSince(begun);
         System.out.printf(
                 Locale.ROOT,
@@ -204,8 +204,8 @@ public final class WorkflowGrowthBenchmark {
                         .mapToLong(WorkflowSearch.Count::count)
                         .sum()
                 < count) {
-            if (secondsSince(begun) > PATIENCE.toSeconds()) {
-                throw new IllegalStateException("fewer than " + count + " workflows have completed in " + PATIENCE);
+            if (secondsSince(begun) > TIMEOUT.toSeconds()) {
+                throw new IllegalStateException("fewer than " + count + " workflows have completed in " + TIMEOUT);
             }
             services.node().host().sleep(Duration.ofMillis(10));
         }

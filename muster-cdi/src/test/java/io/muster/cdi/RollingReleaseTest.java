@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A version with more writes takes the place of the one before, node by node, while callers go on. */
 @Tag("deep")
 class RollingReleaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -129,8 +129,8 @@ class RollingReleaseTest {
         for (Container each : nodes) {
             // until then it goes by what the old one has said
             Conditions seen = each.get(Cluster.class).when();
-            seen.member("n" + (node + 1)).online().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            seen.online().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            seen.member("n" + (node + 1)).online().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            seen.online().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         return started;
     }
@@ -150,7 +150,7 @@ class RollingReleaseTest {
         nodes.get(0).get(OldShelf.class).put(1);
         for (int i = 0; i < 3; i++) {
             Cluster cluster = release(i, OldShelf.class, Visitors.class).get(Cluster.class);
-            cluster.when("visitors").online().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            cluster.when("visitors").online().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             ClusterStatus status = cluster.status("visitors");
             if (i == 0) {
                 assertNull(status.leaderId());

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three applications in one process on loopback: what a caller sees does not depend on the node that it calls. */
 class ThreeContainersTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final AtomicInteger INTERCEPTED = new AtomicInteger();
 
     private final List<FreePort> ports = new ArrayList<>();
@@ -113,7 +113,7 @@ class ThreeContainersTest {
                     Counting.class));
         }
         for (Container container : containers) {
-            container.get(Leadership.class).awaitLeader(PATIENCE);
+            container.get(Leadership.class).awaitLeader(TIMEOUT);
         }
     }
 
@@ -126,13 +126,13 @@ class ThreeContainersTest {
     @Test
     void theLeadershipIsHandedOverFromAnyContainer() throws Exception {
         Leadership here = containers.get(0).get(Leadership.class);
-        here.transferTo("n3", PATIENCE);
+        here.transferTo("n3", TIMEOUT);
         // the others know before it has confirmed that by an entry of its own
         long token =
-                containers.get(2).get(Cluster.class).when().isLeader().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                containers.get(2).get(Cluster.class).when().isLeader().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         assertTrue(token > 0);
-        here.stepDown(PATIENCE);
-        assertNotEquals("n3", here.awaitLeader(PATIENCE));
+        here.stepDown(TIMEOUT);
+        assertNotEquals("n3", here.awaitLeader(TIMEOUT));
         assertEquals(
                 3,
                 containers.get(1).get(Cluster.class).members().stream()
@@ -238,7 +238,7 @@ class ThreeContainersTest {
     }
 
     private Container leader() {
-        String id = containers.get(0).get(Leadership.class).awaitLeader(PATIENCE);
+        String id = containers.get(0).get(Leadership.class).awaitLeader(TIMEOUT);
         return containers.stream()
                 .filter(one -> one.get(Cluster.class).self().equals(id))
                 .findFirst()

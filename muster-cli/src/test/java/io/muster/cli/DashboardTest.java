@@ -106,7 +106,7 @@ class DashboardTest {
         browser.run("document.getElementById('notice').hidden = true");
         Duration load = Duration.ofSeconds(Long.getLong("muster.dashboard.load", 3));
         long end = System.nanoTime() + load.toNanos();
-        Await.until("the load ends", load.plus(TestCluster.PATIENCE), () -> {
+        Await.until("the load ends", load.plus(TestCluster.TIMEOUT), () -> {
             IntStream.range(0, 20).forEach(i -> cluster.on("n2").add("tea", 1));
             return System.nanoTime() - end > 0;
         });
@@ -140,11 +140,11 @@ class DashboardTest {
         browser.click("#schedule-list button", "Pause");
         browser.awaitText("#schedule-list", "paused");
         assertTrue(node.services.schedules().list().getFirst().paused());
-        try (Held held = node.services.locks().lock("export").acquire(TestCluster.PATIENCE)) {
+        try (Held held = node.services.locks().lock("export").acquire(TestCluster.TIMEOUT)) {
             browser.click("nav a", "Locks");
             browser.awaitText("#lock-list", "exportn1" + held.token());
         }
-        AutoCloseable feed = node.services.singletons().register("feed", task -> task.sleep(TestCluster.PATIENCE));
+        AutoCloseable feed = node.services.singletons().register("feed", task -> task.sleep(TestCluster.TIMEOUT));
         browser.awaitText("#singleton-list", "feedactiven1");
         feed.close();
         browser.awaitText("#singleton-list", "feedunattended");

@@ -214,7 +214,7 @@ class SingleNodeTest {
 
     @Test
     void locksAndSchedules() throws Exception {
-        try (Held held = services.locks().lock("a/b c&d").acquire(TestCluster.PATIENCE)) {
+        try (Held held = services.locks().lock("a/b c&d").acquire(TestCluster.TIMEOUT)) {
             assertTrue(cluster.muster("locks").matches("(?s).*a/b c&d +n1 +" + held.token() + " .*"));
         }
         until("the singleton", () -> cluster.muster("locks", "--singletons").contains("indexer"));

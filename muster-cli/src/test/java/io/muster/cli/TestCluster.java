@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /** Nodes in this JVM, and the command line and HTTP to reach them. */
 final class TestCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Map<String, TestNode> nodes = new ConcurrentHashMap<>();
     private final Map<String, FreePort> ports = new ConcurrentHashMap<>();
@@ -99,7 +99,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static void until(String what, BooleanSupplier condition) {
-        Await.until(what, PATIENCE, condition);
+        Await.until(what, TIMEOUT, condition);
     }
 
     TestNode on(String id) {

@@ -165,7 +165,7 @@ final class TestNode implements AutoCloseable {
     }
 
     long add(String item, long amount) {
-        return node().group("default").<Long>write(new Add(item, amount), TestCluster.PATIENCE);
+        return node().group("default").<Long>write(new Add(item, amount), TestCluster.TIMEOUT);
     }
 
     @Override

@@ -226,7 +226,7 @@ class FollowerTest {
     }
 
     /** Returns the number of ticks between the loss of leader 3 and this voter's first vote request. */
-    private static int patience(long self, int group) {
+    private static int ticksUntilCampaign(long self, int group) {
         Probe follower = new Probe(
                 new ReplicaConfig(
                         self, group, Membership.ofVoters(1, 2, 3), Probe.TIMING, ReplicationLimits.DEFAULT, self),
@@ -245,8 +245,8 @@ class FollowerTest {
     void theFollowerThatStartsAnElectionFirstVariesFromGroupToGroup() {
         int first = 0;
         for (int group = 1; group <= 100; group++) {
-            int one = patience(1, group);
-            int two = patience(2, group);
+            int one = ticksUntilCampaign(1, group);
+            int two = ticksUntilCampaign(2, group);
             assertTrue(Math.abs(one - two) >= 3, one + " and " + two + " ticks in group " + group);
             assertTrue(Math.min(one, two) <= 4, "one follower campaigns at once");
             first += one < two ? 1 : 0;

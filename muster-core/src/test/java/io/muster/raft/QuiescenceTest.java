@@ -149,8 +149,8 @@ class QuiescenceTest {
         follower.step(new Input.PeerSilent(3, true));
         assertEquals(List.of(), messages(follower.tick(LONG), Message.Vote.class));
         follower.step(new Input.PeerSilent(2, true));
-        int patience = ELECTION + Probe.TIMING.jitterTicks() - Probe.TIMING.silentTicks();
-        assertFalse(messages(follower.tick(patience), Message.Vote.class).isEmpty());
+        int timeoutTicks = ELECTION + Probe.TIMING.jitterTicks() - Probe.TIMING.silentTicks();
+        assertFalse(messages(follower.tick(timeoutTicks), Message.Vote.class).isEmpty());
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("deep")
 class AdoptedSchedulesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> NAMES = List.of("cron", "rate");
 
     @TempDir
@@ -81,7 +81,7 @@ class AdoptedSchedulesIT {
                         ProcessCluster.startWithoutProxies(3, directory.resolve("nodes"), command(sink))) {
             cluster.awaitReady();
             for (String name : NAMES) {
-                Await.until(name + " runs", PATIENCE, () -> sink.of(name).size() >= 4);
+                Await.until(name + " runs", TIMEOUT, () -> sink.of(name).size() >= 4);
                 assertEquals(
                         1,
                         sink.of(name).stream()
@@ -91,10 +91,10 @@ class AdoptedSchedulesIT {
                         name);
             }
             String holder = sink.of("cron").getFirst().node();
-            assertTrue(cluster.node(holder).stop(PATIENCE));
+            assertTrue(cluster.node(holder).stop(TIMEOUT));
             Await.until(
                     "a successor",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> sink.of("cron").stream()
                                     .filter(run -> !run.node().equals(holder))
                                     .count()

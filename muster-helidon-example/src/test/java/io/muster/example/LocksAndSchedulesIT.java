@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks, the singleton and the schedules on three processes, under one fault after another. */
 @Tag("deep")
 class LocksAndSchedulesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -55,7 +55,7 @@ class LocksAndSchedulesIT {
                 cluster.awaitReady();
                 long healed = System.currentTimeMillis();
                 for (String name : List.of("pulse", "all", "latest")) {
-                    Await.until(name + " goes on", PATIENCE, () -> sink.of(name).stream()
+                    Await.until(name + " goes on", TIMEOUT, () -> sink.of(name).stream()
                             .anyMatch(effect -> effect.status() == 200
                                     && (name.equals("pulse") ? effect.millis() : effect.value()) > healed));
                 }
@@ -64,7 +64,7 @@ class LocksAndSchedulesIT {
             for (String lock : List.of("leader", "paused", "cut", "all-killed")) {
                 Await.until(
                         lock + " is free",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> cluster.node("n1").http().get("/locks/" + lock).code() == 404);
             }
             checkPulse(sink.of("pulse"));
@@ -86,7 +86,7 @@ class LocksAndSchedulesIT {
     }
 
     private static Answer post(NodeProcess node, String path) {
-        return node.http().within(PATIENCE).post("/locks/" + path, "text/plain", "", "");
+        return node.http().within(TIMEOUT).post("/locks/" + path, "text/plain", "", "");
     }
 
     private String acquire(NodeProcess node, String name) {
@@ -101,7 +101,7 @@ class LocksAndSchedulesIT {
     private static NodeProcess holder(ProcessCluster cluster) {
         Await.until(
                 "a holder",
-                PATIENCE,
+                TIMEOUT,
                 () -> cluster.node("n1").http().get("/singletons/pulse").ok());
         return cluster.node(cluster.node("n1").http().get("/singletons/pulse").field("node"));
     }
@@ -164,8 +164,8 @@ class LocksAndSchedulesIT {
     private static void stopSingleton(ProcessCluster cluster, TestSink sink) {
         NodeProcess holder = holder(cluster);
         long token = Long.parseLong(holder.http().get("/singletons/pulse").field("token"));
-        assertTrue(holder.stop(PATIENCE));
-        Await.until("a successor", PATIENCE, () -> sink.of("pulse").getLast().token() > token);
+        assertTrue(holder.stop(TIMEOUT));
+        Await.until("a successor", TIMEOUT, () -> sink.of("pulse").getLast().token() > token);
         TestSink.Arrival last = sink.of("pulse").stream()
                 .filter(effect -> effect.token() == token)
                 .toList()

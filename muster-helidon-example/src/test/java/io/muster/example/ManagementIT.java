@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class ManagementIT {
     private static final String TOKEN = "admin-0123456789abcdef0123456789abcdef";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int ACCOUNTS = 8;
 
     @TempDir
@@ -66,7 +66,7 @@ class ManagementIT {
                 assertEquals(
                         201,
                         node.http()
-                                .within(PATIENCE)
+                                .within(TIMEOUT)
                                 .post("/bank/accounts/a" + i, "application/json", "{\"balance\":1000000}", "")
                                 .code());
             }
@@ -85,7 +85,7 @@ class ManagementIT {
                 }
             });
             try {
-                Await.until("load", PATIENCE, () -> transfers.get() >= 20);
+                Await.until("load", TIMEOUT, () -> transfers.get() >= 20);
                 long before = transfers.get();
                 muster("backup", file, "--url", url);
                 assertTrue(transfers.get() > before);

@@ -29,9 +29,9 @@ class OperationsIT {
     /** The same for the test of a long absence. */
     private static final int MANY_WRITES = Integer.getInteger("muster.writes", 0);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
-    private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), PATIENCE, 1);
-    private static final Run.Load HEAVY = new Run.Load(96, Duration.ZERO, PATIENCE, 1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
+    private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), TIMEOUT, 1);
+    private static final Run.Load HEAVY = new Run.Load(96, Duration.ZERO, TIMEOUT, 1);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -67,7 +67,7 @@ class OperationsIT {
         run(
                 "long absence",
                 HEAVY,
-                List.of(new DiaryWorkload()),
+                List.of(new SequenceWorkload()),
                 List.of(new Absence("n2", MANY_WRITES)),
                 "-Dmuster.snapshot.entries=" + Math.max(100, MANY_WRITES / 4),
                 "-Dmuster.compaction.retain-entries=100");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class OrdersIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int SLEEP_MS = 1000;
     private static final String BODY = "{\"cents\":900,\"sleepMs\":" + SLEEP_MS + ",\"approvalMs\":600000}";
 
@@ -181,7 +181,7 @@ class OrdersIT {
         }
         expected.put(name + "-struck", "COMPLETED");
         first.http().put("/orders/" + name + "-struck", BODY);
-        Await.until("the fault", PATIENCE, () -> victim.get() != null);
+        Await.until("the fault", TIMEOUT, () -> victim.get() != null);
         if (name.equals("all")) {
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitReady();
@@ -198,7 +198,7 @@ class OrdersIT {
 
     private static Answer accepted(Supplier<Answer> call) {
         AtomicReference<Answer> last = new AtomicReference<>();
-        Await.until("an answer", PATIENCE, () -> {
+        Await.until("an answer", TIMEOUT, () -> {
             last.set(call.get());
             return last.get().code() > 0
                     && last.get().code() != 503
@@ -219,7 +219,7 @@ class OrdersIT {
 
     private static String end(NodeProcess node, String id) {
         AtomicReference<String> state = new AtomicReference<>("");
-        Await.until(id + " closes", PATIENCE, () -> {
+        Await.until(id + " closes", TIMEOUT, () -> {
             Answer answer = node.http().get("/orders/" + id + "?waitMs=1000");
             state.set(answer.ok() ? answer.field("state") : "");
             return state.get().matches("COMPLETED|FAILED|CANCELLED|PARKED");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three processes become five, and one is drained, while callers deposit. No call is repeated, and none may fail. */
 @Tag("deep")
 class PlacementIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String TOKEN = "0123456789abcdef0123456789abcdef";
     private static final int CALLERS = 3;
     private static final int WALLETS = 24;
@@ -78,14 +78,14 @@ class PlacementIT {
             assertEquals(WALLETS, deposits.size());
             deposits.forEach((wallet, count) -> assertEquals(
                     count.toString(),
-                    empty.http().within(PATIENCE).get("/wallets/" + wallet).field("count"),
+                    empty.http().within(TIMEOUT).get("/wallets/" + wallet).field("count"),
                     wallet));
             System.out.println(
                     deposits.values().stream().mapToInt(AtomicInteger::get).sum() + " deposits");
 
             Await.until(
-                    "the last drop", PATIENCE, () -> empty.printed().split("has dropped its replica", -1).length > 12);
-            assertTrue(empty.stop(PATIENCE));
+                    "the last drop", TIMEOUT, () -> empty.printed().split("has dropped its replica", -1).length > 12);
+            assertTrue(empty.stop(TIMEOUT));
             MusterException refusal = assertThrows(
                     MusterException.class, () -> DataDirectory.at(empty.data()).unsafeNewCluster("n1 goes on alone"));
             assertTrue(refusal.getMessage().contains("MUSTER-0933 'n1' lacks 12 shards"), refusal::getMessage);
@@ -98,7 +98,7 @@ class PlacementIT {
 
     private static void await(ManagementClient client, Predicate<PlacementStatus> condition) {
         AtomicInteger looks = new AtomicInteger();
-        Await.until("the placement", PATIENCE, () -> {
+        Await.until("the placement", TIMEOUT, () -> {
             // Each look asks every node.
             if (looks.incrementAndGet() % 10 != 0) {
                 return false;
@@ -113,7 +113,7 @@ class PlacementIT {
             String wallet = "w" + (round * CALLERS + caller) % WALLETS;
             NodeProcess node = ready.get((round + caller) % ready.size());
             Answer answer = node.http()
-                    .within(PATIENCE)
+                    .within(TIMEOUT)
                     .post(
                             "/wallets/" + wallet + "/deposits",
                             "application/json",

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class TemporalOrdersIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path JAR =
             Path.of("target", "muster-helidon-example.jar").toAbsolutePath();
     private static final String BODY = "{\"cents\":900,\"sleepMs\":200,\"approvalMs\":600000}";
@@ -83,9 +83,9 @@ class TemporalOrdersIT {
                     node.http()
                             .post("/orders/no/approval", "application/json", "{\"approved\":false}", "k")
                             .code());
-            Await.until("the rejection", PATIENCE, () -> end(node, "no").equals("FAILED"));
+            Await.until("the rejection", TIMEOUT, () -> end(node, "no").equals("FAILED"));
             node.http().put("/orders/yes", BODY);
-            Await.until("the kill", PATIENCE, killed::get);
+            Await.until("the kill", TIMEOUT, killed::get);
             node.start();
             cluster.awaitReady();
             assertEquals(
@@ -93,7 +93,7 @@ class TemporalOrdersIT {
                     node.http()
                             .post("/orders/yes/approval", "application/json", "{\"approved\":true}", "k")
                             .code());
-            Await.until("the shipment", PATIENCE, () -> end(node, "yes").equals("COMPLETED"));
+            Await.until("the shipment", TIMEOUT, () -> end(node, "yes").equals("COMPLETED"));
 
             assertEquals("shipped", node.http().get("/orders/yes").field("result"));
             assertEquals("no,yes", node.http().get("/orders").field("ids"));

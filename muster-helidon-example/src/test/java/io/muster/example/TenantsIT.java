@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The jobs, the queue and the stored schedules of the example, on three processes that are all killed. */
 @Tag("deep")
 class TenantsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String JSON = "application/json";
 
     @TempDir
@@ -41,25 +41,25 @@ class TenantsIT {
                     400, http.put("/tenants/big/report", "{\"cron\":\"daily\"}").code());
             Await.until(
                     "the schedule is stored",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> http.put("/tenants/big/report", "{\"cron\":\"* * * * * *\"}")
                                             .code()
                                     / 100
                             == 2);
             Await.until(
                     "the backlog is enqueued",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> http.post("/tenants/big/sync?items=300", JSON, "", "").code() == 202);
             Await.until(
                     "the other jobs are enqueued",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> http.post("/tenants/small/sync?items=2", JSON, "", "").code() == 202
                             && http.post("/tenants/small/mails?delayMs=8000", JSON, "{\"to\":\"ann\"}", "welcome")
                                             .code()
                                     == 202);
             Await.until(
                     "the small tenant is served",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> values(sink, "small", "sync").size() == 2
                             && !values(sink, "big", "report").isEmpty());
             assertTrue(values(sink, "big", "sync").size() < 300, "the small tenant has waited for the whole backlog");
@@ -70,7 +70,7 @@ class TenantsIT {
             cluster.awaitReady();
             Await.until(
                     "all work has run",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> values(sink, "big", "sync").size() == 300
                             && !values(sink, "small", "mail").isEmpty()
                             && values(sink, "big", "report").last() > killed + 5000);

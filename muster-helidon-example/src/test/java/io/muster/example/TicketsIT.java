@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** JWT tickets on three processes, which all have the TLS secret. */
 @Tag("deep")
 class TicketsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -86,7 +86,7 @@ class TicketsIT {
     }
 
     private static void assertRefused(NodeProcess node, String cause) {
-        Await.until("the members refuse it: " + cause, PATIENCE, () -> node.status()
+        Await.until("the members refuse it: " + cause, TIMEOUT, () -> node.status()
                 .body()
                 .matches("(?s).*MUSTER-0728 says: .*" + cause + ".*"));
         assertEquals(503, readLocally(node, "first").code());
@@ -135,12 +135,12 @@ class TicketsIT {
 
             issue("n1", issuer, "n1", "example", later);
             issue("n2", issuer, "n2", "example", later);
-            Await.until("the ticket of n3 expires", PATIENCE, () -> cluster.others(third).stream()
+            Await.until("the ticket of n3 expires", TIMEOUT, () -> cluster.others(third).stream()
                     .allMatch(node -> node.firstLine("MUSTER-0729").isPresent()));
-            Await.until("the others write", PATIENCE, () -> first.http()
+            Await.until("the others write", TIMEOUT, () -> first.http()
                     .put("/kv/second", "private")
                     .ok());
-            Await.until("n3 is not ready", PATIENCE, () -> !third.ready());
+            Await.until("n3 is not ready", TIMEOUT, () -> !third.ready());
             assertEquals(404, readLocally(third, "second").code());
         }
     }

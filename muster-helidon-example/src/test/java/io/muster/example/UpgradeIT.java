@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeIT {
     private static final String RELEASE = "f885d297";
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Set<Integer> UNANSWERED = Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504);
     private static final int ROUNDS_PER_STAGE = 5;
@@ -103,7 +103,7 @@ class UpgradeIT {
     private void upgrade() throws IOException {
         awaitProgress();
         for (NodeProcess node : cluster.nodes()) {
-            assertTrue(node.stop(PATIENCE), node + " stops");
+            assertTrue(node.stop(TIMEOUT), node + " stops");
             install(node.id(), CURRENT);
             node.start();
             cluster.awaitReady();
@@ -128,7 +128,7 @@ class UpgradeIT {
     private void awaitProgress() {
         for (Load load : loads) {
             int goal = load.rounds().get() + ROUNDS_PER_STAGE;
-            Await.until("the callers continue", PATIENCE, () -> {
+            Await.until("the callers continue", TIMEOUT, () -> {
                 // Throws the failure of a caller.
                 load.end().getNow(null);
                 return load.rounds().get() >= goal;
@@ -208,7 +208,7 @@ class UpgradeIT {
                     .toList();
             Await.until(
                     "the deposits arrive in " + path,
-                    PATIENCE,
+                    TIMEOUT,
                     () -> Integer.parseInt(call(200, client -> client.get(path)).field("count")) >= refs.size());
             for (NodeProcess node : cluster.nodes()) {
                 Answer wallet = call(200, client -> node.http().get(path));
@@ -224,7 +224,7 @@ class UpgradeIT {
     /** Repeats a request on random nodes until one answers it. The request returns null to be repeated. */
     private Answer call(int expected, Function<NodeClient, Answer> request) {
         AtomicReference<Answer> last = new AtomicReference<>();
-        Await.until("a node answers", PATIENCE, () -> {
+        Await.until("a node answers", TIMEOUT, () -> {
             last.set(request.apply(
                     cluster.nodes().get(ThreadLocalRandom.current().nextInt(3)).http()));
             return last.get() != null && !UNANSWERED.contains(last.get().code());

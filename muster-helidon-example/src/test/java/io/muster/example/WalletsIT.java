@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Wallets on three processes: callers repeat their calls with the same key while one fault follows another. */
 @Tag("deep")
 class WalletsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> WALLETS = List.of("a", "b", "c", "d");
     private static final long DELAY = 3000;
 
@@ -65,12 +65,12 @@ class WalletsIT {
             for (int i = 0; i < WALLETS.size(); i++) {
                 checkWallet(WALLETS.get(i), sent.get(i).get(), sink);
             }
-            Await.until("all transfers arrive", PATIENCE, () -> read("pool")
+            Await.until("all transfers arrive", TIMEOUT, () -> read("pool")
                     .field("balance")
                     .equals(Integer.toString(rounds.get())));
             assertEquals(
                     rounds.get(), Set.of(read("pool").field("refs").split(",")).size());
-            Await.until("the deposit after the poison", PATIENCE, () -> read("p")
+            Await.until("the deposit after the poison", TIMEOUT, () -> read("p")
                     .field("refs")
                     .equals("first,later"));
             String dead = read("p/dead-letters").body();
@@ -130,7 +130,7 @@ class WalletsIT {
     /** Waits until the callers have gone on, and the target of their transfers answers. */
     private void progress() {
         int before = rounds.get();
-        Await.until("the callers go on", PATIENCE, () -> rounds.get() >= before + 2 * WALLETS.size());
+        Await.until("the callers go on", TIMEOUT, () -> rounds.get() >= before + 2 * WALLETS.size());
         read("pool");
     }
 
@@ -164,7 +164,7 @@ class WalletsIT {
             rounds.incrementAndGet();
             // The load is paced by the delayed deposits, so that no wallet passes the 1,000 references that it keeps.
             if (round % 4 == 3) {
-                Await.until("a delayed deposit", PATIENCE, () -> read(wallet)
+                Await.until("a delayed deposit", TIMEOUT, () -> read(wallet)
                         .field("refs")
                         .contains(name + "-late"));
             }
@@ -176,7 +176,7 @@ class WalletsIT {
         int made = prompt.size() / 2;
         Await.until(
                 "all deposits of " + wallet,
-                PATIENCE,
+                TIMEOUT,
                 () -> Integer.parseInt(read(wallet).field("count")) >= 3 * made);
         Answer state = read(wallet);
         List<String> refs = List.of(state.field("refs").split(","));
@@ -204,7 +204,7 @@ class WalletsIT {
 
     private Answer untilAnswered(Function<NodeClient, Answer> request) {
         AtomicReference<Answer> answer = new AtomicReference<>();
-        Await.until("an answer", PATIENCE, () -> {
+        Await.until("an answer", TIMEOUT, () -> {
             NodeProcess node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
             answer.set(request.apply(node.http().within(Duration.ofMillis(700))));
             return !Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504)

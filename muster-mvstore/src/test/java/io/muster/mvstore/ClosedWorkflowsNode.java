@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** The process of {@link ClosedWorkflowsTest}: {@code fill|check DIRECTORY COUNT}. It ends like a crash. */
 final class ClosedWorkflowsNode {
     private static final int CALLERS = 400;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private ClosedWorkflowsNode() {}
 
@@ -49,23 +49,23 @@ final class ClosedWorkflowsNode {
         Receipt.register(services);
         Workflows workflows = services.workflows();
         if (arguments[0].equals("fill")) {
-            workflows.execute(Receipt.class, "order-0", 0, PATIENCE);
+            workflows.execute(Receipt.class, "order-0", 0, TIMEOUT);
             long empty = heap();
             forAll(count, i -> {
                 var run = workflows.start(Receipt.class, "order-" + i, i);
                 // An occasional wait keeps the callers from running ahead of the workers.
                 if (i % 13 == 0) {
-                    run.join(PATIENCE);
+                    run.join(TIMEOUT);
                 }
                 if (i % 50_000 == 0) {
                     System.out.println(i + " started after "
                             + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s");
                 }
             });
-            Await.until("all have completed", PATIENCE, () -> completed(services, count));
+            Await.until("all have completed", TIMEOUT, () -> completed(services, count));
             System.out.println("heap bytes for each workflow: " + (heap() - empty) / count + "; empty node: " + empty);
         } else {
-            Await.until("the replay", PATIENCE, () -> completed(services, count));
+            Await.until("the replay", TIMEOUT, () -> completed(services, count));
             System.out.println("seconds to restart: "
                     + Duration.ofNanos(System.nanoTime() - begun).toSeconds());
             LongAdder correct = new LongAdder();

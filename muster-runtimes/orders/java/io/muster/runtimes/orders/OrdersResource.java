@@ -16,7 +16,7 @@ import java.time.Duration;
 @RequestScoped
 @Path("/shop/{operation}/{argument}")
 public class OrdersResource {
-    private static final Duration PATIENCE = Duration.ofSeconds(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     @Inject
     Orders orders;
@@ -54,8 +54,8 @@ public class OrdersResource {
                         .find()
                         .map(info -> (info.state() + " " + info.failure()).strip())
                         .orElse("absent");
-            case "refund" -> jobs.enqueue(Payments::refund, id).join(PATIENCE);
-            case "linger" -> jobs.enqueue(Payments::linger, id).join(PATIENCE);
+            case "refund" -> jobs.enqueue(Payments::refund, id).join(TIMEOUT);
+            case "linger" -> jobs.enqueue(Payments::linger, id).join(TIMEOUT);
             case "tell" -> wallets.ref(id).tell(wallet -> wallet.deposit(id));
             case "deposit" -> wallets.get(id).deposit("second " + id);
             default -> throw new IllegalArgumentException(operation);

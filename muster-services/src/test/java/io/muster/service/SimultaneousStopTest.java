@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 @SuppressWarnings("try") // the nodes are closed early
 class SimultaneousStopTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
 
     private static Services start(String id, FreePort port, String peers) {
@@ -46,7 +46,7 @@ class SimultaneousStopTest {
                             .online()
                             .orTimeout(60, TimeUnit.SECONDS)
                             .join();
-                    n1.node().administration().transfer(group, "n" + (1 + groups.indexOf(group) % 2), PATIENCE);
+                    n1.node().administration().transfer(group, "n" + (1 + groups.indexOf(group) % 2), TIMEOUT);
                 }
                 n1.drain();
                 n2.drain();

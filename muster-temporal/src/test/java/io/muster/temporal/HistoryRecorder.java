@@ -27,7 +27,7 @@ import java.util.List;
  * temporal} on the PATH.
  */
 public final class HistoryRecorder {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> PLANS =
             List.of("retry", "timers", "signals", "children", "any", "cancel", "failure", "continue");
 
@@ -76,7 +76,7 @@ public final class HistoryRecorder {
     private static void run(Workflows workflows, String plan) {
         WorkflowExecution execution = workflows.start(ReleasedWorkflow.class, plan, plan);
         if (List.of("signals", "continue", "cancel").contains(plan)) {
-            Await.until(plan + " waits", PATIENCE, () -> execution.describe().state() == WorkflowState.WAITING);
+            Await.until(plan + " waits", TIMEOUT, () -> execution.describe().state() == WorkflowState.WAITING);
             if (plan.equals("cancel")) {
                 execution.cancel();
             } else {
@@ -85,7 +85,7 @@ public final class HistoryRecorder {
             }
         }
         Await.until(
-                plan + " closes", PATIENCE, () -> execution.describe().state().closed());
+                plan + " closes", TIMEOUT, () -> execution.describe().state().closed());
     }
 
     /** Saves a history, and those of its previous run and its child. */

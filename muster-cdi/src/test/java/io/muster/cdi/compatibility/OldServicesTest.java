@@ -1,6 +1,6 @@
 package io.muster.cdi.compatibility;
 
-import static io.muster.cdi.compatibility.ReleasedCluster.PATIENCE;
+import static io.muster.cdi.compatibility.ReleasedCluster.TIMEOUT;
 import static io.muster.cdi.compatibility.ServicesRecorder.START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -159,7 +159,7 @@ class OldServicesTest {
     /** Log time follows only when a leader has heard the new time from the other voters. */
     private void advanceTo(Instant time) {
         ShiftedClock.set(time);
-        Await.until("the log time of the schedules follows", PATIENCE, () -> {
+        Await.until("the log time of the schedules follows", TIMEOUT, () -> {
             Optional<Held> held = node.locks().lock("clock").tryAcquire();
             boolean follows = node.locks()
                     .holder("clock")
@@ -182,7 +182,7 @@ class OldServicesTest {
         LockStatus pool = node.locks().status("pool").orElseThrow();
         assertEquals(List.of(3, 2), List.of(pool.permits(), pool.holders().size()));
         // The first request of the restarted node ends its old lease.
-        try (Held held = node.locks().lock("door").acquire(PATIENCE)) {
+        try (Held held = node.locks().lock("door").acquire(TIMEOUT)) {
             assertTrue(held.token() > token, held.token() + " after " + token);
         }
         assertEquals(Optional.empty(), node.locks().status("pool"));
@@ -228,21 +228,21 @@ class OldServicesTest {
         job("parent").signal("note", new Note("unread", 1), "first note");
         job("parent").signal("go", "go");
         job("continuing").signal("go", "again");
-        assertEquals("worked", job("activity").join(PATIENCE));
-        assertEquals("worked", job("retrying").join(PATIENCE));
-        assertEquals("woke", job("sleeping").join(PATIENCE));
-        assertEquals("no signal", job("expiring").join(PATIENCE));
-        assertEquals("fixed", job("parked").join(PATIENCE));
-        assertEquals("done go12 [done, woke, no signal]", job("parent").join(PATIENCE));
-        assertEquals("again12", job("continuing").join(PATIENCE));
-        assertEquals(WorkflowState.CANCELLED, job("undoable").await(PATIENCE).state());
+        assertEquals("worked", job("activity").join(TIMEOUT));
+        assertEquals("worked", job("retrying").join(TIMEOUT));
+        assertEquals("woke", job("sleeping").join(TIMEOUT));
+        assertEquals("no signal", job("expiring").join(TIMEOUT));
+        assertEquals("fixed", job("parked").join(TIMEOUT));
+        assertEquals("done go12 [done, woke, no signal]", job("parent").join(TIMEOUT));
+        assertEquals("again12", job("continuing").join(TIMEOUT));
+        assertEquals(WorkflowState.CANCELLED, job("undoable").await(TIMEOUT).state());
     }
 
     private void checkClosedWorkflows() throws Exception {
         WorkflowHandle<String> again = node.workflows().start(Job.class, "completed", "completed");
         assertEquals(facts.get("run.completed"), again.runId());
-        assertEquals("done", again.join(PATIENCE));
-        assertThrows(WorkflowFailedException.class, () -> job("failed").join(PATIENCE));
+        assertEquals("done", again.join(TIMEOUT));
+        assertThrows(WorkflowFailedException.class, () -> job("failed").join(TIMEOUT));
         assertTrue(job("failed").describe().failure().contains("declined"));
         assertTrue(job("terminated").describe().failure().contains("by the operator"));
         assertEquals(
@@ -305,7 +305,7 @@ class OldServicesTest {
 
     private static <T> void awaitEqual(T expected, Supplier<T> actual) {
         try {
-            Await.until("the value is " + expected, PATIENCE, () -> expected.equals(actual.get()));
+            Await.until("the value is " + expected, TIMEOUT, () -> expected.equals(actual.get()));
         } catch (AssertionError late) {
             assertEquals(expected, actual.get());
         }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** The nodes {@code n1}, {@code n2} and so on in this JVM, with all services, placement and the MVStore. */
 final class ReleasedCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** One more than the replicas of a shard, so that each node lacks a shard. */
     static final int NODES = 4;
@@ -83,7 +83,7 @@ final class ReleasedCluster implements AutoCloseable {
 
     void awaitLeaders() {
         MusterNode node = first().node();
-        Await.until("all groups have leaders", PATIENCE, () -> node.groups().stream()
+        Await.until("all groups have leaders", TIMEOUT, () -> node.groups().stream()
                 .allMatch(group -> nodes.stream().anyMatch(each -> each.node().isLeader(group))));
     }
 

@@ -1,6 +1,6 @@
 package io.muster.cdi.compatibility;
 
-import static io.muster.cdi.compatibility.ReleasedCluster.PATIENCE;
+import static io.muster.cdi.compatibility.ReleasedCluster.TIMEOUT;
 import static io.muster.cdi.compatibility.ReleasedCode.HOUR;
 
 import io.muster.MusterNode;
@@ -130,7 +130,7 @@ public final class ServicesRecorder {
             }
             if (snapshots) {
                 for (String group : List.of(MusterNode.DEFAULT_GROUP, "muster-topics")) {
-                    container.get(Cluster.class).administration().snapshot(group, PATIENCE);
+                    container.get(Cluster.class).administration().snapshot(group, TIMEOUT);
                 }
             }
         }
@@ -193,12 +193,12 @@ public final class ServicesRecorder {
     private void recordLocks() throws Exception {
         facts.put(
                 "token",
-                Long.toString(node.locks().lock("door").acquire(PATIENCE).token()));
+                Long.toString(node.locks().lock("door").acquire(TIMEOUT).token()));
         var unused = Executors.newVirtualThreadPerTaskExecutor()
                 .submit(() -> node.locks().lock("door").acquire(HOUR));
         await("a request waits", () -> node.locks().status("door").orElseThrow().waiters() == 1);
-        node.locks().semaphore("pool", 3).acquire(PATIENCE);
-        node.locks().semaphore("pool", 3).acquire(PATIENCE);
+        node.locks().semaphore("pool", 3).acquire(TIMEOUT);
+        node.locks().semaphore("pool", 3).acquire(TIMEOUT);
     }
 
     private void recordSchedules() {
@@ -258,7 +258,7 @@ public final class ServicesRecorder {
 
     private void backUp(Path root) throws IOException {
         try (OutputStream out = Files.newOutputStream(root.resolve(BACKUP))) {
-            node.backup(out, PATIENCE);
+            node.backup(out, TIMEOUT);
         }
         saveFacts(root);
     }
@@ -266,7 +266,7 @@ public final class ServicesRecorder {
     private static void snapshot(MusterNode node) {
         for (String group : node.groups()) {
             if (!node.status(group).role().equals("REMOTE")) {
-                node.administration().snapshot(group, PATIENCE);
+                node.administration().snapshot(group, TIMEOUT);
             }
         }
     }
@@ -278,6 +278,6 @@ public final class ServicesRecorder {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Await.until(what, PATIENCE, condition);
+        Await.until(what, TIMEOUT, condition);
     }
 }

@@ -52,7 +52,7 @@ import org.jboss.weld.environment.se.WeldContainer;
 import org.junit.jupiter.api.Test;
 
 class NodeGaugesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** What a runtime would show of one application, and what the application hears. */
     @ApplicationScoped
@@ -124,7 +124,7 @@ class NodeGaugesTest {
         void awaits(Class<? extends ClusterEvent> type) throws InterruptedException {
             ClusterEvent event;
             do {
-                event = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                event = heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertTrue(event != null, () -> "no " + type);
             } while (!type.isInstance(event));
         }
@@ -171,8 +171,8 @@ class NodeGaugesTest {
                 page.awaits(ClusterEvent.NodeBegun.class);
                 assertTrue(gauges.containsKey(term("default")), gauges::toString);
                 assertEquals(
-                        other.get(Leadership.class).awaitLeader(PATIENCE),
-                        first.get(Leadership.class).awaitLeader(PATIENCE));
+                        other.get(Leadership.class).awaitLeader(TIMEOUT),
+                        first.get(Leadership.class).awaitLeader(TIMEOUT));
                 assertTrue(value(gauges, term("default")).longValue() > 0);
             }
         }
@@ -279,11 +279,11 @@ class NodeGaugesTest {
 
             Administration administration =
                     application.select(Cluster.class).get().administration();
-            administration.createGroup("tenant-7", "till", PATIENCE);
+            administration.createGroup("tenant-7", "till", TIMEOUT);
             page.awaits(ClusterEvent.GroupBegun.class);
             assertTrue(gauges.containsKey(term("tenant-7")), gauges::toString);
 
-            administration.deleteGroup("tenant-7", PATIENCE);
+            administration.deleteGroup("tenant-7", TIMEOUT);
             page.awaits(ClusterEvent.GroupDeleted.class);
             assertFalse(gauges.containsKey(term("tenant-7")), gauges::toString);
             assertEquals(before, gauges.size());
@@ -300,7 +300,7 @@ class NodeGaugesTest {
                 .initialize()) {
             Page page = application.select(Page.class).get();
             Tenants tenants = application.select(Tenants.class).get();
-            tenants.administration().createGroup("tenant-7", "till", PATIENCE);
+            tenants.administration().createGroup("tenant-7", "till", TIMEOUT);
             int before = tenants.collectionsOnThisThread();
             page.gauges().values().forEach(Gauge::getValue);
             assertEquals(before + 1, tenants.collectionsOnThisThread());

@@ -56,7 +56,7 @@ final class Autopilot {
     List<Membership.Change> due(Status seen, long now) {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.peerVersion() == peerVersion;
-        boolean patient = !awaitsIds || recordIdsAt - now > 0;
+        boolean idsDue = awaitsIds && recordIdsAt - now <= 0;
         List<Membership.Change> gone = keepsMembers ? List.of() : dead.due(seen, now);
         if (seen.membershipIndex() > seen.commit()) {
             return List.of();
@@ -64,7 +64,7 @@ final class Autopilot {
         if (!gone.isEmpty()) {
             return gone;
         }
-        if ((same && !pending && patient && others.claims().all().isEmpty())) {
+        if (same && !pending && !idsDue && others.claims().all().isEmpty()) {
             return List.of();
         }
         known = seen.membership();

@@ -38,7 +38,7 @@ class CallFutureRaceTest {
             }
         }
 
-        int patient() {
+        int awaitResult() {
             return get(TimeUnit.SECONDS.toNanos(20));
         }
     }
@@ -48,11 +48,11 @@ class CallFutureRaceTest {
         Race.over(Scene::new)
                 .with(scene -> scene.first = scene.future.settle(1))
                 .with(scene -> scene.second = scene.future.settle(2))
-                .with(scene -> scene.seen = scene.patient())
+                .with(scene -> scene.seen = scene.awaitResult())
                 .holds(ROUNDS, scene -> {
                     assertNotEquals(scene.first, scene.second, "one of them was the first");
                     assertEquals(scene.first ? 1 : 2, scene.seen);
-                    assertEquals(scene.seen, scene.patient());
+                    assertEquals(scene.seen, scene.awaitResult());
                 });
     }
 
@@ -61,11 +61,11 @@ class CallFutureRaceTest {
         Race.over(Scene::new)
                 .with(scene -> scene.future.settle(1))
                 .with(scene -> scene.seen = scene.get(System.nanoTime() % 3_000))
-                .with(scene -> scene.seenToo = scene.patient())
+                .with(scene -> scene.seenToo = scene.awaitResult())
                 .holds(ROUNDS, scene -> {
                     assertTrue(scene.seen == 1 || scene.seen == GONE, () -> "saw " + scene.seen);
                     assertEquals(1, scene.seenToo);
-                    assertEquals(1, scene.patient());
+                    assertEquals(1, scene.awaitResult());
                 });
     }
 

@@ -112,8 +112,8 @@ class ReadLevelsTest extends WithCluster {
         Cluster.Member alone = cluster.others(leader).get(0);
         ClientSession client = ClientSession.begin();
         ReadOptions bounded = ReadOptions.bounded(Duration.ofSeconds(1), SHORT);
-        ReadOptions patient = ReadOptions.bounded(Duration.ofSeconds(1), Cluster.TIMEOUT);
-        assertEquals(List.of(), group(alone).read(patient, alone.journal()::lines));
+        ReadOptions longWait = ReadOptions.bounded(Duration.ofSeconds(1), Cluster.TIMEOUT);
+        assertEquals(List.of(), group(alone).read(longWait, alone.journal()::lines));
         alone.gate().cut = true;
         group(leader).in(client).call("x".getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT));
         StaleReadException behind = assertThrows(

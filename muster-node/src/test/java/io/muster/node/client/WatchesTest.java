@@ -219,12 +219,12 @@ class WatchesTest {
     void cancelledAndTimedOutWatchesAreRemoved() {
         CompletableFuture<Long> cancelled = watches.isLeader();
         CompletableFuture<Long> late = watches.isLeader().orTimeout(1, TimeUnit.MILLISECONDS);
-        CompletableFuture<Long> patient = watches.isLeader();
+        CompletableFuture<Long> stillWaiting = watches.isLeader();
         cancelled.cancel(false);
         assertThrows(CompletionException.class, late::join);
         watches.evaluate();
         assertEquals(1, watches.open());
-        assertFalse(patient.isDone());
+        assertFalse(stillWaiting.isDone());
     }
 
     @Test

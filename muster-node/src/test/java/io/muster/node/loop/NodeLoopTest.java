@@ -36,7 +36,7 @@ class NodeLoopTest {
     private final PausingTransport transport = new PausingTransport();
     private final TickClock clock =
             new TickClock(0, groupContext.groupContext(1).node().config().timing());
-    private final NodeLoop loop = new NodeLoop(transport, clock, new Nobody(), 10);
+    private final NodeLoop loop = new NodeLoop(transport, clock, new UnusedSupervisor(), 10);
 
     /** A transport whose poll advances the clock and then delivers a new message. */
     private final class PausingTransport implements Transport {
@@ -95,7 +95,7 @@ class NodeLoopTest {
         public void known(int group, Consistency level) {}
     }
 
-    private static final class Nobody implements NodeLoop.Supervisor {
+    private static final class UnusedSupervisor implements NodeLoop.Supervisor {
         @Override
         public void ticked(long nowNanos) {}
 

@@ -144,10 +144,10 @@ class PendingReadsTest {
 
     @Test
     void timedOutReadReportsWhetherALeaderOrAQuorumWasMissing() {
-        ReadCall nobody = arrive();
+        ReadCall withoutQuorum = arrive();
         gate.sendRequests(0);
         gate.tick(DEADLINE);
-        assertInstanceOf(NoQuorumException.class, failure(nobody));
+        assertInstanceOf(NoQuorumException.class, failure(withoutQuorum));
 
         gate.leaderIs(2, 0);
         ReadCall alone = arrive();

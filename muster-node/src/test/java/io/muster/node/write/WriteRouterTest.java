@@ -116,26 +116,26 @@ class WriteRouterTest {
 
     @Test
     void writeRefusedByAnOverloadedLeaderWaitsOrFailsAsConfigured() {
-        WriteRouter patient = forwarder(1);
+        WriteRouter retrying = forwarder(1);
         WriteCall waits = call(1);
-        patient.arrive(waits, 0);
-        patient.reply(full(sentToken()), 1);
+        retrying.arrive(waits, 0);
+        retrying.reply(full(sentToken()), 1);
         assertFalse(waits.settled());
 
         node = new PlainPorts(true, "muster.limits.when-full", "refuse");
-        WriteRouter hasty = forwarder(1);
+        WriteRouter refusing = forwarder(1);
         WriteCall refused = call(2);
-        hasty.arrive(refused, 0);
-        hasty.reply(full(sentToken()), 1);
+        refusing.arrive(refused, 0);
+        refusing.reply(full(sentToken()), 1);
         CompletionException told = assertThrows(CompletionException.class, refused.future::join);
         OverloadedException why = assertInstanceOf(OverloadedException.class, told.getCause());
         assertEquals(Outcome.DEFINITE, why.outcome());
 
         WriteCall mayCount = call(3);
-        hasty.arrive(mayCount, 2);
-        hasty.lost(mayCount, 3);
-        hasty.retryUnblocked(4);
-        hasty.reply(full(sentToken()), 5);
+        refusing.arrive(mayCount, 2);
+        refusing.lost(mayCount, 3);
+        refusing.retryUnblocked(4);
+        refusing.reply(full(sentToken()), 5);
         assertFalse(mayCount.settled(), "its first attempt may be in a log, so nothing definite can be said");
     }
 

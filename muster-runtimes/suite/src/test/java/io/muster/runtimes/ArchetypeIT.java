@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generates projects from the archetype and runs them. They use a Maven repository with the jars of this build. */
 class ArchetypeIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final String VERSION = System.getProperty("project.version");
     private static final Path ROOT = Path.of("../..");
 
@@ -71,15 +71,15 @@ class ArchetypeIT {
         int base = freePorts(6);
         try {
             run(project, "env", "HTTP_BASE=" + base, "CLUSTER_BASE=" + (base + 3), "bash", "cluster.sh", "start");
-            assertEquals("5\n", receive(new NodeClient(base + 1, PATIENCE)).body());
+            assertEquals("5\n", receive(new NodeClient(base + 1, TIMEOUT)).body());
             assertEquals(
-                    "5\n", new NodeClient(base + 2, PATIENCE).get("/stock/A1").body());
+                    "5\n", new NodeClient(base + 2, TIMEOUT).get("/stock/A1").body());
         } finally {
             run(project, "bash", "cluster.sh", "stop");
         }
         assertEquals(
                 Answer.NOT_SENT,
-                new NodeClient(base + 3, PATIENCE).get("/stock/A1").code());
+                new NodeClient(base + 3, TIMEOUT).get("/stock/A1").code());
     }
 
     /** Each reload starts a new node in the same process, on the same port and data directory. */
@@ -102,8 +102,8 @@ class ArchetypeIT {
                     "-Dquarkus.http.port=" + http.number(),
                     "-Dmuster.node.port=" + cluster.number());
             try {
-                NodeClient client = new NodeClient(http.number(), PATIENCE);
-                Await.until("readiness; see " + project, PATIENCE, () -> {
+                NodeClient client = new NodeClient(http.number(), TIMEOUT);
+                Await.until("readiness; see " + project, TIMEOUT, () -> {
                     assertTrue(dev.isAlive(), "see " + project);
                     return client.get("/q/health/ready").ok();
                 });
@@ -148,7 +148,7 @@ class ArchetypeIT {
     private static void run(Path in, String... command) throws Exception {
         Process process = start(in, command);
         try {
-            assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "no end; see " + in);
+            assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "no end; see " + in);
             assertEquals(0, process.exitValue(), Files.readString(in.resolve("output.log")));
         } finally {
             Trees.kill(process);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Places orders with JPA and the outbox on PostgreSQL, under rollbacks and a kill of the node around each commit. */
 class JpaOrdersIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration START = Duration.ofMinutes(4);
 
     /** Committed orders whose step must fail, each with a part of its failure. */
@@ -77,7 +77,7 @@ class JpaOrdersIT {
         PAID.forEach(order -> assertEquals("COMPLETED", end(order), order));
         assertEquals("2", server.call("deposit", "before-call"));
         assertEquals("2", server.call("deposit", "after-call"));
-        Await.until("an empty outbox", PATIENCE, () -> query("select 1 from muster_outbox")
+        Await.until("an empty outbox", TIMEOUT, () -> query("select 1 from muster_outbox")
                 .isEmpty());
         ROLLED_BACK.forEach(order -> assertEquals("absent", server.call("state", order), order));
 
@@ -121,7 +121,7 @@ class JpaOrdersIT {
                 List.of("before-step", "after-step", "before-call", "after-call", "before-order", "after-order")) {
             server.call("arm", id);
             Thread.startVirtualThread(() -> server.get("/shop/" + (id.endsWith("call") ? "tell/" : "place/") + id));
-            Await.until("the pause " + id, PATIENCE, () -> server.call("reached", id)
+            Await.until("the pause " + id, TIMEOUT, () -> server.call("reached", id)
                     .equals("true"));
         }
         server.kill();
@@ -132,7 +132,7 @@ class JpaOrdersIT {
     }
 
     private String end(String order) {
-        Await.until("the end of " + order, PATIENCE, () -> server.call("state", order)
+        Await.until("the end of " + order, TIMEOUT, () -> server.call("state", order)
                 .matches("(?s)COMPLETED|FAILED.*"));
         return server.call("state", order);
     }

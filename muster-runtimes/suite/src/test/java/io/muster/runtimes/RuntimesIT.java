@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the same application on three nodes of each runtime. Their output stays in {@code target/runs}. */
 class RuntimesIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration START = Duration.ofMinutes(4);
     private static final Path THIS_JDK = Path.of(System.getProperty("java.home"));
 
@@ -103,7 +103,7 @@ class RuntimesIT {
         }
         two.kill();
         servers.get(2).kill();
-        Await.until("readiness DOWN", PATIENCE, () -> one.get("/health/ready").code() == 503);
+        Await.until("readiness DOWN", TIMEOUT, () -> one.get("/health/ready").code() == 503);
         assertTrue(List.of(503, 504).contains(one.get("/shop/note/-").code()));
         start(List.of(two));
         assertEquals("11", two.call("level", "pen"));
@@ -124,7 +124,7 @@ class RuntimesIT {
         assertEquals("OutOfStock: no ink", two.call("take", "ink"));
         assertEquals("1", two.call("note", "-"));
         assertEquals("1", one.call("constructed", "-"));
-        Await.until("the event", PATIENCE, () -> two.call("events", "-").equals("1"));
+        Await.until("the event", TIMEOUT, () -> two.call("events", "-").equals("1"));
     }
 
     private static void microProfile(Server server) {
@@ -134,7 +134,7 @@ class RuntimesIT {
         assertTrue(server.get("/muster/ui").body().contains("<html"));
         assertTrue(List.of(401, 403).contains(server.get("/muster/members").code()));
         AtomicReference<String> session = new AtomicReference<>("");
-        assertTrue(new NodeClient(server.httpPort(), PATIENCE)
+        assertTrue(new NodeClient(server.httpPort(), TIMEOUT)
                 .in(session)
                 .get("/shop/note/-")
                 .ok());
@@ -151,14 +151,14 @@ class RuntimesIT {
         assertEquals("12", two.call("enqueue", "clip"));
         one.call("tag", "a");
         assertEquals("[a, b]", two.call("tag", "b"));
-        Await.until("the schedule", PATIENCE, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);
+        Await.until("the schedule", TIMEOUT, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);
     }
 
     private static void telemetry(Server one, Server two) {
-        Await.until("the caller's span", PATIENCE, () -> one.observed("muster.write") > 0);
-        Await.until("a replica's span", PATIENCE, () -> two.observed("muster.apply") > 0);
-        Await.until("a gauge", PATIENCE, () -> two.observed("muster_raft_commit_index") > 0);
-        Await.until("a histogram", PATIENCE, () -> two.observed("muster_fsync_latency_microseconds") > 0);
+        Await.until("the caller's span", TIMEOUT, () -> one.observed("muster.write") > 0);
+        Await.until("a replica's span", TIMEOUT, () -> two.observed("muster.apply") > 0);
+        Await.until("a gauge", TIMEOUT, () -> two.observed("muster_raft_commit_index") > 0);
+        Await.until("a histogram", TIMEOUT, () -> two.observed("muster_fsync_latency_microseconds") > 0);
     }
 
     private void namespace() {
@@ -173,7 +173,7 @@ class RuntimesIT {
         int total = before.stream().mapToInt(Integer::intValue).sum();
         Await.until(
                 "five runs of the timer",
-                PATIENCE,
+                TIMEOUT,
                 () -> sweeps().stream().mapToInt(Integer::intValue).sum() >= total + 5);
         List<Integer> after = sweeps();
         assertEquals(
@@ -195,13 +195,13 @@ class RuntimesIT {
         List<String> threads = server.threads();
         assertTrue(threads.toString().contains("muster-loop"), threads::toString);
         runtime.redeploy(server);
-        Await.until("the new deployment", PATIENCE, () -> {
+        Await.until("the new deployment", TIMEOUT, () -> {
             Answer answer = server.get("/shop/deployment/-");
             return answer.ok() && !answer.body().equals(before) && server.ready();
         });
         assertEquals("9", server.call("take", "pen"));
         // Idle threads of the pools end by themselves.
-        Await.until("the end of the old threads", PATIENCE, () -> {
+        Await.until("the end of the old threads", TIMEOUT, () -> {
             try {
                 return server.threads().stream().noneMatch(threads::contains);
             } catch (IOException e) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /** One process of a runtime, which is one node of the cluster. */
 final class Server implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Platform runtime;
     private final Path javaHome;
@@ -105,7 +105,7 @@ final class Server implements AutoCloseable {
     Answer get(String path) {
         assertTrue(process.isAlive(), () -> "the process has ended; see " + directory.resolve("output.log"));
         boolean apart = runtime == Platform.WILDFLY && path.startsWith("/health");
-        return new NodeClient(apart ? managementPort() : httpPort(), PATIENCE).get(path);
+        return new NodeClient(apart ? managementPort() : httpPort(), TIMEOUT).get(path);
     }
 
     /** Calls an operation of the application, which must succeed. */
@@ -132,7 +132,7 @@ final class Server implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("jcmd.log").toFile())
                 .start();
-        Await.until("the thread dump", PATIENCE, () -> !jcmd.isAlive());
+        Await.until("the thread dump", TIMEOUT, () -> !jcmd.isAlive());
         assertEquals(0, jcmd.exitValue());
         return Pattern.compile("#\\d+ \"muster[^\"]*\"")
                 .matcher(Files.readString(dump))

@@ -23,7 +23,7 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 class EntityFaultsTest {
-    private static final Duration PATIENCE = SECOND.multipliedBy(60);
+    private static final Duration TIMEOUT = SECOND.multipliedBy(60);
 
     interface Newer {
         @Rpc(persisted = true)
@@ -90,7 +90,7 @@ class EntityFaultsTest {
                 String caller = accounts.cluster.other(owner);
                 var reply = accounts.cluster.fork(
                         caller, () -> repeat(accounts, caller, "k", account -> account.addTo("b", "x")));
-                accounts.sim.runUntil("the nested call", PATIENCE, () -> accounts.runs.size() == 2);
+                accounts.sim.runUntil("the nested call", TIMEOUT, () -> accounts.runs.size() == 2);
                 accounts.sim.pause(owner, SECOND.multipliedBy(3));
                 assertEquals(1, accounts.sim.await(reply));
                 accounts.sim.runFor(SECOND.multipliedBy(4));
@@ -113,7 +113,7 @@ class EntityFaultsTest {
             String caller = accounts.cluster.other(owner);
             var reply =
                     accounts.cluster.fork(caller, () -> repeat(accounts, caller, "k", account -> account.book("x")));
-            accounts.sim.runUntil("the method", PATIENCE, () -> !accounts.runs.isEmpty());
+            accounts.sim.runUntil("the method", TIMEOUT, () -> !accounts.runs.isEmpty());
             accounts.sim.partition(owner);
             accounts.sim.runFor(Duration.ofMillis(200));
             accounts.sim.crash(owner);
@@ -140,7 +140,7 @@ class EntityFaultsTest {
                 accounts.on("n1").ref("a").tell(account -> account.add("halt"));
                 List.of("a", "b", "c").forEach(id -> accounts.on("n1").ref(id).tell(account -> account.add("x")));
                 for (int deaths = 0; deaths < 7; deaths++) {
-                    accounts.sim.runUntil("the end of a JVM", PATIENCE, () -> halted.get() != null);
+                    accounts.sim.runUntil("the end of a JVM", TIMEOUT, () -> halted.get() != null);
                     String node = halted.getAndSet(null);
                     accounts.sim.crash(node);
                     accounts.sim.restart(node);
@@ -166,7 +166,7 @@ class EntityFaultsTest {
             accounts.on("n1").ref("a").tell(account -> account.add("x"));
             for (int run = 1; run < 9; run++) {
                 int expected = run;
-                accounts.sim.runUntil("a delivery", PATIENCE, () -> accounts.runs.size() == expected);
+                accounts.sim.runUntil("a delivery", TIMEOUT, () -> accounts.runs.size() == expected);
                 String node = accounts.runs.getLast().node();
                 accounts.sim.stop(node);
                 accounts.sim.restart(node);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class HaltingHandlerTest {
     private static final int HALTED = 42;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -37,15 +37,15 @@ class HaltingHandlerTest {
     void theMessageIsSetAsideAndItsNeighboursAreNot() throws Exception {
         try (FreePort port = FreePort.lease()) {
             // One delivery by the leader that stored the message, then six inherited ones.
-            for (int life = 0; life < 7; life++) {
-                assertEquals(HALTED, run(life, port), this::output);
+            for (int incarnation = 0; incarnation < 7; incarnation++) {
+                assertEquals(HALTED, run(incarnation, port), this::output);
             }
             assertEquals(0, run(7, port), this::output);
         }
         assertTrue(output().contains("dead [a: 6 deliveries during which the JVM ended], handled 2 and 2"), output());
     }
 
-    private int run(int life, FreePort port) throws Exception {
+    private int run(int incarnation, FreePort port) throws Exception {
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -56,12 +56,12 @@ class HaltingHandlerTest {
                         Node.class.getName(),
                         directory.resolve("data").toString(),
                         Integer.toString(port.number()),
-                        Integer.toString(life))
+                        Integer.toString(incarnation))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();
         try {
-            assertTrue(node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), this::output);
+            assertTrue(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::output);
             return node.exitValue();
         } finally {
             node.destroyForcibly();
@@ -84,7 +84,7 @@ class HaltingHandlerTest {
         private Node() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            int life = Integer.parseInt(arguments[2]);
+            int incarnation = Integer.parseInt(arguments[2]);
             MusterNode.Builder builder = MusterNode.builder()
                     .nodeId("n1")
                     .host("127.0.0.1")
@@ -96,16 +96,16 @@ class HaltingHandlerTest {
             try (Services services = Services.start(builder, Service.ENTITIES)) {
                 Entities<Worker> workers = services.entities()
                         .register(EntityType.<Worker>builder(
-                                        "worker", Worker.class, self -> item -> handle(self, item, life))
+                                        "worker", Worker.class, self -> item -> handle(self, item, incarnation))
                                 .build());
-                if (life == 0) {
-                    workers.ref("a").timeout(PATIENCE).tell(worker -> worker.handle("poison"));
+                if (incarnation == 0) {
+                    workers.ref("a").timeout(TIMEOUT).tell(worker -> worker.handle("poison"));
                     workers.ref("a").tell(worker -> worker.handle("behind"));
                     workers.ref("b").tell(worker -> worker.handle("neighbour"));
                 }
                 STORED.countDown();
                 ClusterEntities all = services.entities();
-                Await.until("empty inboxes", PATIENCE, () -> all.messages(StoredMessage.State.QUEUED, "", 10)
+                Await.until("empty inboxes", TIMEOUT, () -> all.messages(StoredMessage.State.QUEUED, "", 10)
                         .isEmpty());
                 List<String> dead = all.messages(StoredMessage.State.DEAD, "", 10).stream()
                         .map(letter -> letter.entityId() + ": " + letter.failure())
@@ -116,15 +116,15 @@ class HaltingHandlerTest {
             }
         }
 
-        private static int handle(EntityContext self, String item, int life) throws InterruptedException {
+        private static int handle(EntityContext self, String item, int incarnation) throws InterruptedException {
             if (item.equals("poison")) {
                 STORED.await();
-                if (life < 4) {
+                if (incarnation < 4) {
                     NEIGHBOUR_RUNS.await();
                 }
                 Runtime.getRuntime().halt(HALTED);
             }
-            if (item.equals("neighbour") && life < 4) {
+            if (item.equals("neighbour") && incarnation < 4) {
                 NEIGHBOUR_RUNS.countDown();
                 new CountDownLatch(1).await();
             }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Tag("deep")
 class BusyNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     void aNodeTakesAndKeepsALockWhileUserCodeOccupiesAllCarriers() throws Exception {
@@ -39,8 +39,8 @@ class BusyNodeTest {
                     }
                 });
             }
-            Await.until("all carriers are busy", PATIENCE, () -> computing.get() == carriers);
-            try (Held held = services.locks().lock("export").acquire(PATIENCE)) {
+            Await.until("all carriers are busy", TIMEOUT, () -> computing.get() == carriers);
+            try (Held held = services.locks().lock("export").acquire(TIMEOUT)) {
                 services.node().host().sleep(Duration.ofSeconds(5));
                 assertTrue(held.valid());
             }

@@ -19,7 +19,7 @@ final class MixedRun {
     static final String SEEDS = "muster.mixed.seeds";
 
     private static final Duration TICK = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int REQUESTS_AFTER_RECOVERY = 24;
     /** The longest retention is that of a schedule which no node runs: 30 days. */
     private static final Duration RETENTIONS = Duration.ofDays(31);
@@ -103,7 +103,7 @@ final class MixedRun {
     }
 
     private void load() {
-        sim.runUntil("the cluster to form", PATIENCE, cluster::ready);
+        sim.runUntil("the cluster to form", TIMEOUT, cluster::ready);
         sim.runFor(Duration.ofSeconds(1));
         await("the end of the faults, and a backup", () -> {
             submit();
@@ -176,7 +176,7 @@ final class MixedRun {
             clients.tick();
             return clients.unanswered();
         });
-        sim.runUntil("all nodes to be ready", PATIENCE, cluster::ready);
+        sim.runUntil("all nodes to be ready", TIMEOUT, cluster::ready);
     }
 
     private void verify() {
@@ -209,7 +209,7 @@ final class MixedRun {
         sim.jump(RETENTIONS);
         Instant since = anyNode().node().host().clock().instant();
         sim.runFor(Duration.ofSeconds(3));
-        sim.runUntil("all nodes to be ready", PATIENCE, cluster::ready);
+        sim.runUntil("all nodes to be ready", TIMEOUT, cluster::ready);
         workloads.forEach(workload -> workload.verifyGone(anyNode()));
         await("the removal of expired state", () -> {
             sim.runFor(Duration.ofSeconds(1));
@@ -225,10 +225,10 @@ final class MixedRun {
 
     /** Advances the time until nothing is outstanding. */
     private void await(String what, Supplier<List<String>> outstanding) {
-        Duration end = sim.now().plus(PATIENCE);
+        Duration end = sim.now().plus(TIMEOUT);
         for (List<String> left = outstanding.get(); !left.isEmpty(); left = outstanding.get()) {
             if (sim.now().compareTo(end) > 0) {
-                throw new AssertionError("waited " + PATIENCE + " for " + what + ": " + left);
+                throw new AssertionError("waited " + TIMEOUT + " for " + what + ": " + left);
             }
             sim.runFor(TICK);
         }

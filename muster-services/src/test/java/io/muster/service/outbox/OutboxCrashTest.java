@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class OutboxCrashTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -67,7 +67,7 @@ class OutboxCrashTest {
             try (Services services = Shop.start(url, data, port.number())) {
                 Await.until(
                         "all orders are paid",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> column(connection, "select seq from muster_outbox")
                                         .isEmpty()
                                 && executions(services).stream()
@@ -102,12 +102,12 @@ class OutboxCrashTest {
             writer.signal(services.workflows().execution("fulfil", "unknown \uD83D\uDE00"), "s", 1);
             Shop.order(services, open, "late");
             writer.commit();
-            Await.until("the signal is refused", PATIENCE, () -> !outbox.deadLetters("", 1)
+            Await.until("the signal is refused", TIMEOUT, () -> !outbox.deadLetters("", 1)
                     .isEmpty());
             OutboxDeadLetter letter = outbox.deadLetters("", 1).getFirst();
             assertEquals("fulfil/unknown \uD83D\uDE00", letter.target());
             assertTrue(outbox.retry(letter.id()));
-            Await.until("the signal is refused again", PATIENCE, () -> outbox.drop(letter.id()));
+            Await.until("the signal is refused again", TIMEOUT, () -> outbox.drop(letter.id()));
         }
     }
 
@@ -131,10 +131,10 @@ class OutboxCrashTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            Await.until("the shop is ready", PATIENCE, () -> read(output).contains(Shop.READY) || !shop.isAlive());
+            Await.until("the shop is ready", TIMEOUT, () -> read(output).contains(Shop.READY) || !shop.isAlive());
             assertTrue(shop.isAlive(), () -> read(output));
         } finally {
-            assertTrue(shop.destroyForcibly().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertTrue(shop.destroyForcibly().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
     }
 

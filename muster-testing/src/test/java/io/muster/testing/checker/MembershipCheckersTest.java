@@ -60,9 +60,9 @@ class MembershipCheckersTest {
         breaks(
                 "S17",
                 () -> hasty.gets(TICK, leads, () -> hasty.configures(1, NEW).goesBy(NEW, 2)));
-        Actor patient = node(new ConfigInForce(new CommittedLog())).is(Role.LEADER, 1, 1, 0);
-        patient.gets(TICK, leads, () -> patient.configures(1, JOINT).goesBy(JOINT, 1));
-        patient.gets(TICK, status(Role.LEADER, 1, 1, 1), () -> patient.configures(1, NEW)
+        Actor correct = node(new ConfigInForce(new CommittedLog())).is(Role.LEADER, 1, 1, 0);
+        correct.gets(TICK, leads, () -> correct.configures(1, JOINT).goesBy(JOINT, 1));
+        correct.gets(TICK, status(Role.LEADER, 1, 1, 1), () -> correct.configures(1, NEW)
                 .goesBy(NEW, 2));
     }
 
@@ -158,8 +158,8 @@ class MembershipCheckersTest {
     @Test
     @Tag("E5")
     void detectsALeadershipTransferThatOutlastsAnElectionTimeout() {
-        Actor patient = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
-        patient.gets(new Input.Tick(10 + ELECTION), handing(2)).gets(new Input.Tick(11 + ELECTION), handing(0));
+        Actor correct = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
+        correct.gets(new Input.Tick(10 + ELECTION), handing(2)).gets(new Input.Tick(11 + ELECTION), handing(0));
         Actor stuck = node(new TransferEnds()).gets(new Input.Tick(10), handing(2));
         breaks("E5", () -> stuck.gets(new Input.Tick(11 + ELECTION), handing(2)));
     }

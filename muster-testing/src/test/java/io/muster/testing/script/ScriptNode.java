@@ -170,12 +170,13 @@ final class ScriptNode extends ReplicaNodeView {
             throw new CommandException(name() + " is the leader and cannot campaign");
         }
         candidacy = false;
-        int patience = 5 * (config.timing().electionTicks() + config.timing().jitterTicks());
-        for (int i = 0; i < patience && !candidacy; i++) {
+        int timeoutTicks =
+                5 * (config.timing().electionTicks() + config.timing().jitterTicks());
+        for (int i = 0; i < timeoutTicks && !candidacy; i++) {
             tick();
         }
         if (!candidacy) {
-            throw new CommandException(name() + " did not campaign within " + patience + " ticks");
+            throw new CommandException(name() + " did not campaign within " + timeoutTicks + " ticks");
         }
     }
 

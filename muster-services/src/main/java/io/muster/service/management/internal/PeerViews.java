@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class PeerViews {
     private static final String STATUS = "muster.management.status";
     private static final String LOAD = "muster.management.load";
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final MusterNode node;
 
@@ -75,13 +75,13 @@ final class PeerViews {
     }
 
     private CompletableFuture<byte[]> ask(String member, String topic, String text) {
-        return node.requests().send(member, topic, text.getBytes(StandardCharsets.UTF_8), PATIENCE);
+        return node.requests().send(member, topic, text.getBytes(StandardCharsets.UTF_8), TIMEOUT);
     }
 
     private <T> Optional<T> await(CompletableFuture<byte[]> reply, Class<T> type) {
         try {
             return Optional.of(
-                    Json.as(Json.parse(new String(node.host().await(reply, PATIENCE), StandardCharsets.UTF_8)), type));
+                    Json.as(Json.parse(new String(node.host().await(reply, TIMEOUT), StandardCharsets.UTF_8)), type));
         } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

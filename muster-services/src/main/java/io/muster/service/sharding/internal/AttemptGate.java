@@ -7,7 +7,7 @@ import java.time.Duration;
 /** Keeps work that is suspected of ending the JVM apart from all other inherited work on this node. */
 final class AttemptGate {
     /** Long work must not hold up the others for ever. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration POLL = Duration.ofMillis(25);
 
@@ -21,7 +21,7 @@ final class AttemptGate {
 
     /** Waits for the turn of some work, and returns the action that ends it. */
     Runnable enter(boolean suspect) throws InterruptedException {
-        long deadline = Waits.deadline(host, PATIENCE);
+        long deadline = Waits.deadline(host, TIMEOUT);
         while (!tryEnter(suspect, !Waits.left(host, deadline).isPositive())) {
             host.sleep(POLL);
         }

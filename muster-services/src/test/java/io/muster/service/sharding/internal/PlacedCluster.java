@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 /** Simulated nodes with placement, an entity that saves a list, and callers that record what was acknowledged. */
 public final class PlacedCluster implements AutoCloseable {
     static final Duration SECOND = Duration.ofSeconds(1);
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     public interface Ledger {
         @Rpc(persisted = true)
@@ -174,7 +174,7 @@ public final class PlacedCluster implements AutoCloseable {
     }
 
     PlacementStatus await(String what, Predicate<PlacementStatus> condition) {
-        Duration end = sim.now().plus(PATIENCE);
+        Duration end = sim.now().plus(TIMEOUT);
         PlacementStatus status = status();
         while (!condition.test(status)) {
             assertTrue(sim.now().compareTo(end) < 0, "waited for " + what + ": " + status);

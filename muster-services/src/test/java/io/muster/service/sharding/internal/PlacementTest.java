@@ -1,7 +1,7 @@
 package io.muster.service.sharding.internal;
 
-import static io.muster.service.sharding.internal.PlacedCluster.PATIENCE;
 import static io.muster.service.sharding.internal.PlacedCluster.SECOND;
+import static io.muster.service.sharding.internal.PlacedCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -114,7 +114,7 @@ class PlacementTest {
 
             assertThrows(DeadLetterException.class, () -> cluster.ledgers(remote)
                     .ref("d")
-                    .timeout(PATIENCE)
+                    .timeout(TIMEOUT)
                     .client()
                     .fail("x"));
             assertEquals(1, cluster.ledgers(remote).deadLetters("d").size());

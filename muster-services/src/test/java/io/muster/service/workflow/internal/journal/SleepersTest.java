@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SleepersTest {
     private static final int COUNT = 100_000;
     private static final int CALLERS = 200;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     record Sleeper(LongAdder threads) implements WorkflowCode<Integer, Void> {
         @Override
@@ -84,14 +84,14 @@ class SleepersTest {
             Workflows workflows = services.workflows();
             long before = heap();
             forAll(i -> workflows.start(Sleeper.class, "order-" + i, i));
-            Await.until("all sleep", PATIENCE, () -> metric(services, "muster_workflows{state=\"waiting\"}") == COUNT);
-            Await.until("no thread is left in workflow code", PATIENCE, () -> threads.sum() == 0);
+            Await.until("all sleep", TIMEOUT, () -> metric(services, "muster_workflows{state=\"waiting\"}") == COUNT);
+            Await.until("no thread is left in workflow code", TIMEOUT, () -> threads.sum() == 0);
             long used = heap() - before;
             System.out.println(COUNT + " sleeping workflows use " + used / 1_000_000 + " MB");
             assertTrue(used <= 200_000_000, used + " bytes");
 
             forAll(i -> workflows.execution("sleeper", "order-" + i).cancel());
-            Await.until("the state is empty", PATIENCE, () -> metric(services, "muster_shard_bytes") == 0);
+            Await.until("the state is empty", TIMEOUT, () -> metric(services, "muster_shard_bytes") == 0);
             assertEquals(List.of(), workflows.list(WorkflowQuery.ALL).executions());
         }
     }
