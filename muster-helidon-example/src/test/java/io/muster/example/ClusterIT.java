@@ -235,7 +235,7 @@ class ClusterIT {
                 other.kill();
             }
             long alone = System.nanoTime();
-            Await.until("readiness is DOWN", ELECTION_TIMEOUT.multipliedBy(4), () -> !left.ready());
+            Await.until("readiness is DOWN", ELECTION_TIMEOUT.multipliedBy(4), left::reportsNotReady);
             figures("loss of the quorum to readiness DOWN", "ms", List.of((System.nanoTime() - alone) / 1_000_000));
             String ready = left.http().get("/health/ready").body();
             assertTrue(ready.contains("reason"), ready);

@@ -140,7 +140,7 @@ class TicketsIT {
             Await.until("the others write", TIMEOUT, () -> first.http()
                     .put("/kv/second", "private")
                     .ok());
-            Await.until("n3 is not ready", TIMEOUT, () -> !third.ready());
+            Await.until("n3 is not ready", TIMEOUT, third::reportsNotReady);
             assertEquals(404, readLocally(third, "second").code());
         }
     }

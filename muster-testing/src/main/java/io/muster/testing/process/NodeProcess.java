@@ -273,6 +273,15 @@ public final class NodeProcess {
     }
 
     /**
+     * Returns whether the node says that it is not ready. Unlike {@code !ready()}, a missing response does not count.
+     *
+     * @return whether {@code /health/ready} answers 503
+     */
+    public boolean reportsNotReady() {
+        return http().within(SHORT_TIMEOUT).get("/health/ready").code() == 503;
+    }
+
+    /**
      * Queries the node's status once, with a short timeout that suits polling.
      *
      * @return answer of {@code /muster/status}, which is {@link Answer#LOST} if the node is too busy to respond in time
@@ -286,7 +295,7 @@ public final class NodeProcess {
      *
      * @param name the name of a field of {@code /muster/status}
      * @return the text of the field, never empty
-     * @throws AssertionError if the node returns no status for 30 seconds, or the status lacks the field
+     * @throws AssertionError if no request sent within 30 seconds succeeds, or the status lacks the field
      */
     public String statusField(String name) {
         return statusField(name, STATUS_TIMEOUT);

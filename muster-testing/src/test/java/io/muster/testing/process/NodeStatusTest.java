@@ -1,7 +1,9 @@
 package io.muster.testing.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -15,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the process kit reads a status, with a scripted HTTP server in place of a node. */
+/** Tests how the process kit reads status and readiness, with a scripted HTTP server in place of a node. */
 class NodeStatusTest {
     private static final Answer LOST = new Answer(Answer.LOST, "");
     private static final Answer BUSY = new Answer(503, "busy");
@@ -27,7 +29,7 @@ class NodeStatusTest {
     private NodeProcess node(Answer... answers) throws IOException {
         AtomicInteger requests = new AtomicInteger();
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/muster/status", exchange -> {
+        server.createContext("/", exchange -> {
             try (exchange) {
                 Answer answer = answers[Math.min(requests.getAndIncrement(), answers.length - 1)];
                 if (answer.code() != Answer.LOST) {
@@ -49,6 +51,18 @@ class NodeStatusTest {
     @Test
     void theStatusRequestIsRepeatedAfterLostAndFailedResponses() throws IOException {
         assertEquals("42", node(LOST, LOST, LOST, BUSY, STATUS).statusField("lastIndex"));
+    }
+
+    @Test
+    void aLostResponseDoesNotCountAsReportingNotReady() throws IOException {
+        assertFalse(node(LOST).reportsNotReady());
+    }
+
+    @Test
+    void onlyHttp503CountsAsReportingNotReady() throws IOException {
+        NodeProcess node = node(new Answer(500, "crashed"), BUSY);
+        assertFalse(node.reportsNotReady());
+        assertTrue(node.reportsNotReady());
     }
 
     @Test

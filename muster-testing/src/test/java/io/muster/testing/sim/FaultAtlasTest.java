@@ -28,7 +28,7 @@ class FaultAtlasTest {
     }
 
     @Test
-    void anAlreadyDamagedDiskMayBeDamagedAgain() {
+    void theLimitOnDamagedDisksAllowsDamagingTheSameDiskAgain() {
         SimWorld world = world(3);
         assertTrue(world.atlas().destroy(world.node(1)));
         assertTrue(world.atlas().destroy(world.node(1)));

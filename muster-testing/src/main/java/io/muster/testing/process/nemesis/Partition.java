@@ -59,7 +59,7 @@ public record Partition(Form form) implements Nemesis {
             Await.until("the cut links " + cut + " have blocked traffic", TIMEOUT, () -> caught(cut, before));
             Target.awaitProgressWithout(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
             if (form == Form.ISOLATE_LEADER || form == Form.ISOLATE_FOLLOWER) {
-                Await.until(alone.id() + " reports that it is not ready", TIMEOUT, () -> reportsNotReady(alone));
+                Await.until(alone.id() + " reports that it is not ready", TIMEOUT, alone::reportsNotReady);
             }
         } finally {
             cluster.links().pass();
@@ -68,11 +68,6 @@ public record Partition(Form form) implements Nemesis {
         NodeProcess next = cluster.leader();
         return new Strike.Happened(
                 cut.size() + " links around " + alone.id() + " were cut; the leader was then " + next.id());
-    }
-
-    /** Returns whether the readiness check responds with an error status. A missing response does not count. */
-    private static boolean reportsNotReady(NodeProcess node) {
-        return node.http().get("/health/ready").code() >= 400;
     }
 
     private List<Link> links(ProcessCluster cluster, NodeProcess alone, NodeProcess bridge) {
