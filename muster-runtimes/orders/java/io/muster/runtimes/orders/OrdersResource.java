@@ -3,7 +3,6 @@ package io.muster.runtimes.orders;
 import io.muster.service.entity.Entities;
 import io.muster.service.job.Jobs;
 import io.muster.service.workflow.Workflows;
-import io.muster.service.workflow.WorkflowHandle;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;

@@ -121,8 +121,8 @@ class JpaOrdersIT {
                 List.of("before-step", "after-step", "before-call", "after-call", "before-order", "after-order")) {
             server.call("arm", id);
             Thread.startVirtualThread(() -> server.get("/shop/" + (id.endsWith("call") ? "tell/" : "place/") + id));
-            Await.until("the pause " + id, TIMEOUT, () -> server.call("reached", id)
-                    .equals("true"));
+            Await.until(
+                    "the pause " + id, TIMEOUT, () -> server.call("reached", id).equals("true"));
         }
         server.kill();
         assertEquals(
