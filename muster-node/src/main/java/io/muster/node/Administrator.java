@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class Administrator implements Administration {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
-    /** The pause before a refused request is repeated. */
+    /** The pause before a refused membership change or leadership transfer is requested again. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     /**

@@ -19,29 +19,41 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
     static final String OLD_TOPIC = "muster.placement.snapshot";
 
     /**
-     * Operation that takes a snapshot of a shard's current state and returns the snapshot's index, term and size.
-     * {@code number} is the timeout in milliseconds.
+     * The operation code that asks a node to take a snapshot of a shard and reply with its index, term and size. The
+     * request's {@code number} field is the timeout in milliseconds.
      */
     static final byte OPEN = 0;
 
-    /** Operation that returns the snapshot chunk at offset {@code number}. */
+    /**
+     * The operation code that asks a node for a chunk of the snapshot that it took for a backup. The request's {@code
+     * number} field is the chunk's offset.
+     */
     static final byte READ = 1;
 
     static final byte CLOSE = 2;
 
-    /** Operation that pauses the writes of all groups for {@code number} milliseconds; 0 ends the pause. */
+    /**
+     * The operation code that asks a node to pause writes in all groups for a backup. The request's {@code number}
+     * field is the length of the pause in milliseconds; 0 ends the pause.
+     */
     static final byte PAUSE = 3;
 
     /**
-     * Operation that asks the receiving node to get a shard's replica ready to take a snapshot for a backup. {@code
-     * number} is the time limit for the whole snapshot, in milliseconds.
+     * The operation code that asks a node to prepare its replica of a shard for a backup snapshot. The request's {@code
+     * number} field is the time limit for the whole snapshot, in milliseconds.
      */
     static final byte PREPARE = 4;
 
-    /** Operation that returns the group's commit index, with a timeout of {@code number} milliseconds. */
+    /**
+     * The operation code that asks a node for a group's commit index. The request's {@code number} field is the timeout
+     * in milliseconds.
+     */
     static final byte COMMIT_INDEX = 5;
 
-    /** Operation that starts a snapshot of the state at log index {@code number}. */
+    /**
+     * The operation code that asks a node to start a snapshot for a backup. The request's {@code number} field is the
+     * snapshot's log index.
+     */
     static final byte CAPTURE = 6;
 
     /**

@@ -13,8 +13,8 @@ interface GroupSnapshot {
     String name();
 
     /**
-     * Prepares the replica for {@link #capture}. The future completes when the replica has applied the committed
-     * entries and has finished writing any earlier snapshot.
+     * Prepares the replica to take a snapshot with {@link #capture}. The future completes when the replica has applied
+     * the committed entries and has finished writing any earlier snapshot.
      */
     CompletableFuture<?> prepare();
 

@@ -173,7 +173,10 @@ public final class NodeAssembly {
         return catalog != null;
     }
 
-    /** Starts the node. If it must hear from its peers before it opens its log, returns a {@link StartingNode}. */
+    /**
+     * Starts and returns the node. If the node needs answers from its peers before it can open its log, the result is a
+     * {@link StartingNode}, which completes the startup later.
+     */
     public RunningNode start() {
         Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
@@ -302,8 +305,8 @@ public final class NodeAssembly {
     }
 
     /**
-     * Returns the numbers of all command types that this node can apply, which it announces in handshakes. Returns an
-     * empty set if there are too many for a handshake.
+     * Returns the ids of all state machine command types that this node can apply. Handshakes carry these ids to the
+     * peers. Returns an empty set if there are too many to fit into a handshake.
      */
     private Set<Integer> commands() {
         Set<Integer> all = new TreeSet<>();

@@ -189,7 +189,7 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    void blockingCallWaitsForCapacityAndAsyncCallIsRefused() {
+    void fullQueueMakesABlockingWriteWaitButRefusesAnAsyncWrite() {
         cluster = Cluster.of(directory, 1).with("muster.limits.queue", "2");
         Cluster.Member node = cluster.start(0);
         node.write("before");

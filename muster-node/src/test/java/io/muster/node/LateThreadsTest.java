@@ -183,7 +183,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aNewSessionTokenStoredWhileADeletedGroupsTokenIsBeingDiscardedIsNotLost() {
+    void discardingADeletedGroupsSessionTokenKeepsANewOneStoredConcurrently() {
         RunningNode node = startWithKinds(NodeEnvironment.REAL);
         ClientSession session = ClientSession.begin();
         write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));
@@ -195,7 +195,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void aValidSessionTokenStoredWhileAForgedOneIsBeingDiscardedIsNotLost() {
+    void discardingAForgedSessionTokenKeepsAValidOneStoredConcurrently() {
         Group group = startWithKinds(NodeEnvironment.REAL).group(GROUP);
         ClientSession session = ClientSession.begin();
         write(group.in(session));

@@ -141,7 +141,7 @@ class ThreeNodesTest extends WithCluster {
 
     @Test
     @Tag("deep")
-    void writesFailWithoutAMajorityAndThoseReportedAsDefinitelyFailedAreNeverApplied() {
+    void writeReportedAsDefinitelyFailedForLackOfAMajorityIsNeverApplied() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
         List<Cluster.Member> others = cluster.others(leader);

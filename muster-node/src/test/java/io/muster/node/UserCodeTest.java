@@ -111,7 +111,7 @@ class UserCodeTest {
     }
 
     @Test
-    void interruptOfTheApplierThreadIsClearedBeforeTheNextCommandAndWhileIdle() {
+    void threadThatRunsCommandsClearsInterruptsBetweenCommandsAndWhileIdle() {
         List<Boolean> inherited = new CopyOnWriteArrayList<>();
         AtomicReference<Thread> applier = new AtomicReference<>();
         counter.action = () -> {

@@ -95,7 +95,7 @@ class UserErrorsTest {
     }
 
     @Test
-    void errorFromARequestHandlerIsReturnedToTheSender() {
+    void errorThrownWhileServingARequestIsReturnedToTheSender() {
         assertRunning();
         node.requests().serve("broken", body -> {
             throw planted();

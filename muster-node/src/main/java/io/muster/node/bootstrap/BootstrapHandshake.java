@@ -75,7 +75,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         return !labels.isEmpty();
     }
 
-    /** Sets the number of initial voters known so far, including this node. */
+    /** Sets how many initial voters of the new cluster this node has found so far, including itself. */
     void counts(int initialVoters) {
         known = initialVoters;
     }

@@ -20,10 +20,11 @@ record RestoreOffer(String sha256, Stage stage) {
          */
         JOINS,
         /**
-         * The announcing node could restore its backup, but waits to learn whether another node will restore instead.
+         * The node holds a backup that it could restore, but waits to learn whether another node will restore one
+         * instead.
          */
         WAITS,
-        /** The announcing node has begun to restore its backup. */
+        /** The node that holds the backup has begun to restore it. */
         RESTORES
     }
 

@@ -35,8 +35,8 @@ record Checkpoint(
     }
 
     /**
-     * Returns whether the state machine does not support hashing its state, which it indicates with a digest of 0. A
-     * digest that was merely skipped at this checkpoint is null instead.
+     * Returns true if the state machine cannot hash its state, which it indicates with a hash of 0. Returns false if
+     * hashing succeeded or was merely skipped at this log index.
      */
     boolean lacksDigest() {
         return state != null && state == 0;

@@ -19,8 +19,8 @@ final class CheckpointHistory {
     static final int KEPT = 16;
 
     /**
-     * The pause between two digests (hashes of the whole state), as a multiple of the time that one digest takes. It
-     * limits hashing to about 2% of the applier thread's time.
+     * The pause between two hashes of the whole state, as a multiple of the time that one hash takes. The thread that
+     * applies entries thus spends at most about 2% of its time on hashing.
      */
     private static final int COST_RATIO = 50;
 
@@ -69,9 +69,9 @@ final class CheckpointHistory {
     }
 
     /**
-     * Sets the factors that determine how often the whole state is hashed.
+     * Sets the factors that determine how often this replica hashes its whole state for comparison with other replicas.
      *
-     * @param groups the number of groups that share this group's applier thread
+     * @param groups the number of groups whose entries are applied on the same thread
      * @param differs whether replicas are known to differ, which justifies hashing even if it is slow
      */
     void pace(int groups, boolean differs) {

@@ -140,7 +140,7 @@ public final class DivergenceDetector {
      * download of a healthy peer's state. Otherwise, if the group is idle, hashes the state and sends the hash to the
      * peers. Returns true if this call has completed a repair.
      *
-     * @param groups how many groups share this applier
+     * @param groups the number of groups whose entries are applied on the same thread
      */
     public boolean tick(int groups) {
         history.pace(groups, difference != null);

@@ -52,7 +52,10 @@ final class StateDonor {
         }
     }
 
-    /** Frees the encoded copy of the state if the diverged peer has stopped requesting chunks of it. */
+    /**
+     * Frees the serialized state that this replica keeps for repairing a diverged peer, once that peer has stopped
+     * requesting chunks.
+     */
     void tick(long now) {
         if (now - busyUntil >= 0) {
             encoded = null;

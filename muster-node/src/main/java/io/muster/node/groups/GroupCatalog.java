@@ -37,11 +37,10 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      * A replicated command that creates a Raft group at run time.
      *
      * @param max the limit on the number of created groups; the command is refused if the limit is reached
-     * @param ended the deletion counter, {@link GroupCatalog#ended()}, as the sender saw it. The command is refused if
-     *     the counter has changed, so a delayed command cannot recreate a deleted group
-     * @param data the id of each member's data directory, by node key. It is used where the catalog's own Raft
-     *     configuration records no id. A node compares the id with that of its current directory to find out
-     *     whether it is an initial member of the new group
+     * @param ended the count of group deletions that the sender saw. The command is refused if the count has changed,
+     *     so a delayed command cannot recreate a deleted group
+     * @param data the id of each member's data directory, by node key, for members whose id is missing from the Raft
+     *     configuration. A node is an initial member of the new group only if it still has that directory
      */
     public record Create(String name, String kind, int max, long ended, Map<Long, Long> data) implements Order {}
 
@@ -72,7 +71,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         ENDING,
         /**
          * The group was not created, because some group was deleted after the create command was submitted. The caller
-         * must read the catalog again and retry.
+         * must read the list of groups again and retry.
          */
         CHANGED,
         /** The group was not created, because the maximum number of groups has been reached. */
@@ -130,8 +129,8 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     private final AtomicLong version = new AtomicLong();
 
     /**
-     * Sets the supplier of the current members of the Raft group that replicates this catalog. Each new group starts
-     * with these members. Must be called before the first entry is applied.
+     * Sets the supplier of the members with which each new group starts. They are the current members of the Raft group
+     * that replicates this list of groups. Must be called before the first entry is applied.
      */
     public void begin(Supplier<Payload> configuration) {
         members = configuration;
@@ -238,8 +237,8 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      * finished when the members that have not reported are too few to form a quorum. No committed configuration can be
      * overlooked, because every quorum then includes a member that has reported.
      *
-     * <p>Members that have failed permanently never report. The shutdown therefore also counts as finished when all
-     * voters of the catalog's own Raft group have reported.
+     * <p>Members that have failed permanently never report. The shutdown therefore also counts as finished once every
+     * voter of the Raft group that replicates this list has reported.
      */
     private boolean isOver(Listed group) {
         return Membership.decode(Payload.wrap(group.members)).electorate().blockedBy(group.left::contains)

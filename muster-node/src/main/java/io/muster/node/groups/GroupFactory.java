@@ -119,7 +119,10 @@ public record GroupFactory(
         return new LocalGroup(driver, state, handle, waiting);
     }
 
-    /** Queues the loading of the stored snapshot, if there is one, so that it reaches the applier before any entry. */
+    /**
+     * Queues a task that loads the stored snapshot, if there is one, into the state machine before any entry is
+     * applied.
+     */
     private void restore(int id, GroupStateMachine state, @Nullable SnapshotMark snapshot) {
         if (snapshot != null) {
             loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));

@@ -368,9 +368,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * Performs the next step in removing a deleted group: stopping its replica, reporting that to the {@link
-     * GroupCatalog}, or deleting its data. Returns true once all steps are done and the catalog no longer lists the
-     * group.
+     * Performs the next step in removing a deleted group: stopping its replica, reporting the stop to the cluster, or
+     * deleting its data. Returns true once all steps are done and the group is gone from the replicated list of groups.
      */
     private boolean ended(CreatedGroup created, long now) {
         LocalGroup localGroup = created.localGroup;
@@ -440,7 +439,7 @@ public final class GroupReconciler {
     /**
      * Starts membership changes so that the groups created at run time have the same members as the cluster. Only
      * groups that this node leads are changed. The cluster's members are taken from the internal group that replicates
-     * the {@code GroupCatalog}.
+     * the list of groups.
      *
      * <p>A group misses changes of the cluster's membership while it is being created or has no leader. A group is
      * corrected only if its members also differed at the previous call of this method.

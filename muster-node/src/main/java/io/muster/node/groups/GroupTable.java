@@ -80,7 +80,7 @@ public final class GroupTable {
                 .toList();
     }
 
-    /** Returns whether {@link #absent} has recorded that the group with this name and id cannot run on this node. */
+    /** Returns whether the group with this name and id is known to be unable to run on this node. */
     public boolean lacks(String name, int id) {
         Absence absence = absences.get(name);
         return absence != null && absence.id == id;
@@ -144,8 +144,8 @@ public final class GroupTable {
     }
 
     /**
-     * Removes the error message that {@link #absent} stored for a group, after the group has been deleted. Does nothing
-     * if the stored id differs, because the message then belongs to a newer group of the same name.
+     * Forgets the stored reason why a group could not run on this node, after the group has been deleted. Does nothing
+     * if the stored id differs, because the reason then belongs to a newer group of the same name.
      */
     void ended(String name, int id) {
         if (lacks(name, id)) {

@@ -62,8 +62,8 @@ public final class ShardDirectory {
     private long sendAt;
 
     /**
-     * Creates the directory that tracks the leader and members of each shard. Returns null if no directory is needed
-     * because every group is replicated on all nodes.
+     * Creates the component that tracks the leader and members of each shard. Returns null if none is needed because
+     * every group is replicated on all nodes.
      *
      * <p>In either case, this method first loads the voting restrictions stored in {@link ReplicaFloors} and applies
      * them to the groups. A replica whose log was deleted has lost entries that it once acknowledged, so it must not
@@ -225,8 +225,8 @@ public final class ShardDirectory {
     }
 
     /**
-     * Decodes a peer's leader reports and queues them for the next tick. Runs outside the event loop. A malformed body
-     * fails the request.
+     * Decodes a peer's message that names the leader and members of shards, and queues its content for the next tick.
+     * Runs outside the event loop. A malformed message fails the peer's request.
      */
     private CompletableFuture<byte[]> receive(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);

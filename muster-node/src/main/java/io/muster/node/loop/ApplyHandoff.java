@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 final class ApplyHandoff {
     /**
-     * The size of the apply backlog, in bytes, above which the applier thread must report its progress to the event
-     * loop immediately. With a large backlog, the Raft replica may stop handing out committed entries until it receives
-     * such a report.
+     * The size in bytes of unapplied entries above which the thread that applies them must report its progress to the
+     * event loop immediately. With a large backlog, the Raft replica may stop handing out committed entries until it
+     * receives such a report.
      */
     private static final long APPLYING_MIN = 1 << 16;
 
@@ -40,11 +40,12 @@ final class ApplyHandoff {
     }
 
     /**
-     * Wakes the applier thread at the end of an event loop iteration if committed entries are queued for it. On a
-     * follower, the applier is woken at most once per tick, unless a read or a subscriber is waiting or the backlog is
-     * large.
+     * Wakes the thread that applies committed entries, if any are queued for it. Called at the end of each event loop
+     * iteration. A follower wakes the thread at most once per tick, unless a read or a subscriber is waiting or many
+     * entries are unapplied.
      *
-     * <p>If reads are waiting or the backlog is large, the applier is also told to report its progress immediately.
+     * <p>If reads are waiting or many entries are unapplied, the thread is also told to report its progress
+     * immediately.
      */
     void finish(boolean leads, boolean readsWait, long unappliedBytes) {
         boolean awaited = readsWait || unappliedBytes > APPLYING_MIN;
@@ -61,7 +62,10 @@ final class ApplyHandoff {
         }
     }
 
-    /** Returns whether entries were queued without waking the applier thread, so that the next tick must wake it. */
+    /**
+     * Returns whether committed entries were queued without waking the thread that applies them. If so, the next tick
+     * must wake that thread.
+     */
     boolean waits() {
         return sleeping != null;
     }

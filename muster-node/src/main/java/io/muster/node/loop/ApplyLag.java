@@ -9,9 +9,9 @@ import java.util.Deque;
 @ConfinedTo("loop")
 public final class ApplyLag {
     /**
-     * The precision of the lag measurement, as a divisor of the current lag. To measure the lag, this class queues each
-     * unapplied commit index with the time at which it became known. Items that are at most {@code lag / GRAIN} apart
-     * are merged, which keeps the queue to a few hundred items.
+     * Limits the memory used to measure how far the state machine lags behind the commit index. Each unapplied commit
+     * index is queued with its arrival time. Items that arrive within {@code lag / GRAIN} of each other are merged,
+     * which keeps the queue to a few hundred items.
      */
     private static final int GRAIN = 16;
 

@@ -202,7 +202,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Asks the applier thread to take a snapshot. The request fails if this node runs no replica of the group. */
+    /** Queues a request for a snapshot of this group. The request fails if this node runs no replica of it. */
     public void capture(Capture capture) {
         if (groupContext.lifetime().over() || !placement.holds()) {
             capture.miss();

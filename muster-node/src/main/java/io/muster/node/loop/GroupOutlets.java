@@ -10,7 +10,10 @@ import java.util.List;
 
 /** The destinations of the effects of a {@link GroupDriver}. */
 interface GroupOutlets {
-    /** Returns the list in which all groups collect their log writes during the current iteration of the event loop. */
+    /**
+     * Returns the list in which all groups collect their log writes. The event loop sends the list to the log thread as
+     * one batch.
+     */
     List<Write> writeBatch();
 
     /** Returns the task queue of the thread that writes the Raft log to disk and reads entries back. */
@@ -41,8 +44,8 @@ interface GroupOutlets {
     long tick();
 
     /**
-     * Marks a group as having work in the current iteration of the event loop. At the end of the iteration, the loop
-     * calls {@link GroupDriver#finish} on each marked group.
+     * Marks a group as having pending work, so that the event loop calls {@link GroupDriver#finish} on it after
+     * processing the current batch of events.
      */
     void busy(GroupDriver group);
 }

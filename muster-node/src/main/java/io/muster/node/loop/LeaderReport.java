@@ -13,7 +13,7 @@ import io.muster.raft.Status;
  * @param settled whether that configuration is committed and not joint
  */
 public record LeaderReport(long leader, EntryId commit, Membership members, boolean settled) {
-    /** The placeholder without a leader or members, used until a shard's leader has sent a report. */
+    /** An empty report, which means that this node does not know the Raft group's leader and members yet. */
     public static final LeaderReport NONE = new LeaderReport(0, EntryId.ZERO, Membership.NONE, false);
 
     /**
@@ -33,8 +33,8 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
     }
 
     /**
-     * Returns whether this report proves that a node was not a member of the shard when the entry {@link #commit} was
-     * committed.
+     * Returns whether this report from a group's leader proves that {@code node} was not a member as of the report's
+     * commit index.
      */
     public boolean excludes(long node) {
         return settled && members.member(node) == null;

@@ -56,7 +56,10 @@ final class LeadershipTracker {
         }
     }
 
-    /** Returns whether an announced change of role or term ends this node's leadership. */
+    /**
+     * Returns whether this node loses its leadership through {@code next}, the Raft replica's report of its new role
+     * and term.
+     */
     boolean endsLeadership(Effect.Announce next) {
         return ledTerm != 0 && (next.role() != Role.LEADER || next.term() != ledTerm);
     }

@@ -23,10 +23,10 @@ public record PublishedStatus(
         long quorumContact,
         @Nullable LeaderReport remote) {
     /**
-     * Returns a copy of this status with {@code quorumContact} capped at the given tick.
+     * Returns a copy of this status in which the last contact with a quorum is no later than {@code tick}.
      *
-     * <p>An idle group that has suspended its heartbeats has a contact tick in the future, because contact is assumed
-     * to continue. The cap cancels that assumption, for example after a process pause.
+     * <p>An idle group that has suspended its heartbeats records a contact time in the future, because contact is
+     * assumed to continue. This method cancels that assumption, for example after a process pause.
      */
     PublishedStatus heardUntil(long tick) {
         return new PublishedStatus(

@@ -27,8 +27,8 @@ final class StateTraffic {
     }
 
     /**
-     * Passes a peer's divergence detection message to the applier thread, which compares the state hashes of the
-     * replicas. A null payload tells the applier that the peer has just connected.
+     * Queues a peer's message for the thread that applies entries, which compares the replicas' state hashes to detect
+     * divergence. A null payload means that the peer has just connected.
      */
     void onCheck(long peer, @Nullable Payload payload) {
         if (group.state().isCompared()) {

@@ -46,7 +46,8 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     /**
-     * Returns the request that gives a group the members and voters of {@code model}. It has no changes if they match.
+     * Returns a request for the membership changes that turn the configuration {@code group} into {@code model}. The
+     * request is empty if both have the same members and voters.
      */
     public static AdminRequest towards(Membership group, Membership model) {
         List<MemberChange> changes = new ArrayList<>();

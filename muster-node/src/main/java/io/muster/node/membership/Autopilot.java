@@ -123,10 +123,11 @@ final class Autopilot {
     }
 
     /**
-     * Adds to {@code due} the changes that readmit, as learners, members whose data directory has been replaced.
+     * Adds to {@code due} a membership change for each member that has replaced its data directory. The change makes
+     * the member a learner with its new directory.
      *
-     * <p>Normally such a member asks to be readmitted. The member stops asking once other Raft groups have accepted its
-     * new directory, so the leader of this group must detect the replacement itself.
+     * <p>Normally such a member asks to rejoin. The member stops asking once other Raft groups have accepted its new
+     * directory, so the leader of this group must detect the replacement itself.
      */
     private void again(Membership group, long now, List<Membership.Change> due) {
         if (!group.equals(compared)) {

@@ -65,9 +65,9 @@ public final class IdentityFence {
      * Returns whether an incoming Raft message may be processed. Votes and acknowledgements are dropped if the sender's
      * data directory is not the one recorded in the configuration.
      *
-     * <p>Vote requests and a leader's replication messages are always accepted. The sender may have been readmitted
-     * with its new directory while this node was down, and this node can learn that only from the leader. Accepting is
-     * safe, because a readmitted member's log holds every entry that was acknowledged before the readmission.
+     * <p>Vote requests and a leader's replication messages are always accepted. The sender may have rejoined with a new
+     * directory while this node was down, and this node can learn that only from the leader. Accepting is safe, because
+     * such a member's log holds every entry that was acknowledged before it rejoined.
      */
     public boolean accepts(Message message) {
         return switch (message) {
@@ -87,12 +87,11 @@ public final class IdentityFence {
     /**
      * Returns whether to accept a ReadIndex or TimeoutNow message from a peer.
      *
-     * <p>The message is normally accepted. The exception is a peer that has a new data directory which not all groups
-     * on this node have recorded yet. That peer is accepted only if this group's configuration lists the peer with the
-     * new directory.
+     * <p>The message is refused only if the peer has replaced its data directory and this group's configuration does
+     * not list the new one yet.
      *
-     * <p>This method does not wait for the other groups. A group that has removed this node sends it no more entries,
-     * so the wait might never end.
+     * <p>The node's other groups need not list the new directory. A group that has removed this node sends it no more
+     * entries, so waiting for all groups might never end.
      */
     private boolean mayAsk(long key) {
         return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));

@@ -35,8 +35,8 @@ final class LeaderPriority {
     private long handedOverAt;
 
     /**
-     * Creates an instance. {@code eagerness} returns a peer's leadership priority ({@link
-     * MusterConfig.Leadership#eagerness()}), or 0 if the peer is disconnected.
+     * Creates the check that looks for a voter with a higher leadership priority than this node. {@code eagerness}
+     * returns a peer's priority ({@link MusterConfig.Leadership#eagerness()}), or 0 if the peer is disconnected.
      */
     LeaderPriority(MusterConfig config, LongToIntFunction eagerness) {
         this.own = config.leadership().eagerness();

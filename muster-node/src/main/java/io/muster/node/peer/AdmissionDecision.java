@@ -13,8 +13,8 @@ enum AdmissionDecision {
      */
     RECORD,
     /**
-     * Accept the peer provisionally. The peer lost its data, and other members have readmitted it with a new data
-     * directory. This node's log does not contain that configuration change yet.
+     * Accept the peer provisionally. The peer lost its data and has rejoined the cluster with a new data directory, but
+     * this node's log does not contain that configuration change yet.
      */
     EXPECT,
     /**
@@ -25,8 +25,8 @@ enum AdmissionDecision {
     /** Reject the peer, because it belongs to another cluster that uses the same cluster name and node ids. */
     OTHER_CLUSTER,
     /**
-     * Reject the peer until the leader readmits it, because the peer no longer has the data directory that this node
-     * recorded for it.
+     * Reject the peer, because it no longer has the data directory that this node recorded for it. The leader must
+     * first add the peer again with its new directory.
      */
     OTHER_DIRECTORY;
 
@@ -68,13 +68,12 @@ enum AdmissionDecision {
 
     /**
      * Returns whether the peer belongs to a different cluster that uses the same cluster name and node ids. That is
-     * assumed if the mismatch is mutual: each of the two nodes has recorded a data directory id for the other that is
-     * not the other's actual id.
+     * assumed if each of the two nodes has recorded a wrong data directory id for the other.
      *
-     * <p>Data loss within one cluster cannot cause a mutual mismatch. A node that loses its directory also loses the
-     * ids that it recorded for its peers. If both nodes lost their data, the log of the node that was readmitted later
-     * lists the new id of the other node. The only other cause is a node that runs on an old copy of its directory,
-     * after all other nodes have replaced their directories.
+     * <p>Data loss within one cluster cannot cause such a mutual mismatch. A node that loses its directory also loses
+     * the ids that it recorded for its peers. If both nodes lost their data, the one that rejoined later has the
+     * other's new id in its log. The only other cause is a node that runs on an old copy of its directory, after all
+     * other nodes have replaced their directories.
      */
     private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
         long yours = theirs.info().yourData();

@@ -94,7 +94,10 @@ public final class ClockGuard implements InstantSource {
         return Math.max(1, environment.clock().millis());
     }
 
-    /** Records a peer's wall-clock time. A time of 0 removes the record. */
+    /**
+     * Stores the wall-clock time that a peer has reported, for comparison with this node's clock. If {@code millis} is
+     * 0, forgets the peer's time.
+     */
     void note(long peer, long millis) {
         if (offsets.size() >= PEERS_MAX) {
             offsets.keySet().retainAll(voters.get());

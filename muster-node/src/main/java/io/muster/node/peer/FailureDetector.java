@@ -72,7 +72,7 @@ public final class FailureDetector {
         return transport.connected(peer);
     }
 
-    /** Returns whether the peer was heard within two heartbeat intervals. */
+    /** Returns whether a message from the peer arrived within the last two heartbeat intervals. */
     @ConfinedTo("loop")
     boolean responsive(long peer) {
         return transport.silenceNanos(peer) < responsiveNanos;

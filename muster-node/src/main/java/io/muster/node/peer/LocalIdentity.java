@@ -88,9 +88,9 @@ public final class LocalIdentity {
     }
 
     /**
-     * Stops this node from voting until it is readmitted, because a peer knows this node by a different data directory
-     * id. The mismatch means that this node has lost its data. The peer's report is ignored if the peer's log is
-     * outdated. {@code peer} is 0 if the sender is unknown.
+     * Handles a peer's report that this node's data directory id has changed, which means that this node has lost its
+     * data. This node stops voting until the leader adds it to the cluster again. The report is ignored if the peer's
+     * log is outdated. {@code peer} is 0 if the sender is unknown.
      */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
@@ -108,8 +108,8 @@ public final class LocalIdentity {
 
     /**
      * Handles a peer's report that this node runs on an old copy of its data directory. This node stops voting until
-     * the leader readmits it. The peer has itself seen a newer state of the directory, so the report is believed even
-     * if the peer's log is outdated.
+     * the leader adds it to the cluster again. The peer has itself seen a newer state of the directory, so the report
+     * is believed even if the peer's log is outdated.
      */
     void onRollback(String text) {
         if (renewed) {
@@ -149,8 +149,8 @@ public final class LocalIdentity {
 
     /**
      * Lets this node vote again after a data loss, once the committed configurations list the id of its current data
-     * directory. Also forgets the last handshake rejection by a peer after ten seconds, unless this node still awaits
-     * readmission.
+     * directory. Also forgets a peer's rejection of this node after ten seconds, unless this node is still waiting to
+     * rejoin.
      */
     void tick(long now, LoggedMembership logs) {
         NodeMetadata own = metadata.now();

@@ -48,8 +48,8 @@ record LoggedMembership(
     /**
      * Returns whether the local logs show that {@code peer} is no longer a member.
      *
-     * <p>A group whose configuration does not list this node's current data directory may still be replaying old log
-     * entries. Such a group is ignored if at least one other group does list the directory.
+     * <p>Once any group's configuration lists this node's current data directory, groups whose configuration does not
+     * refer to that directory are ignored. They may still be replaying old log entries.
      */
     boolean hasLeft(long peer, long self, NodeMetadata own) {
         List<Status> named = groups.get().stream()

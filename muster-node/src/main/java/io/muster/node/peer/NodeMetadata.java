@@ -43,28 +43,28 @@ public record NodeMetadata(
     static final int MET_MAX = 240;
 
     /**
-     * The number of recent process starts whose random ids (incarnation ids) are stored.
+     * The maximum number of run ids that the metadata stores. The node generates a random run id at each startup.
      *
-     * <p>Each peer remembers the incarnation id that it saw last. An old copy of the data directory does not contain
-     * that id, which lets the peer recognize the copy. A copy goes undetected if it is started more than this many
-     * times before it connects to the peer.
+     * <p>Each peer remembers the run id that it saw last. An old copy of the data directory does not contain that id,
+     * which lets the peer recognize the copy. A copy goes undetected if it is started more than this many times before
+     * it connects to the peer.
      */
     static final int INCARNATIONS_MAX = 32;
 
     /**
-     * What a peer reported at its last handshake: the id of its data directory, the number of starts with that
-     * directory, and its incarnation (the id of the running process).
+     * What a peer reported at its last handshake: the id of its data directory, how many times it has been started with
+     * that directory, and the random id of its running process.
      */
     public record Met(long data, long starts, long incarnation) {
         /**
-         * Compares a peer's new handshake with this record. Returns why the peer must be running on an old or duplicate
-         * copy of its data directory, or null if nothing suggests that.
+         * Checks whether a peer runs on an old or duplicate copy of its data directory, by comparing its new handshake
+         * with its previous one. Returns the evidence as text, or null if there is none.
          *
-         * <p>An old copy that is restarted often enough reaches the recorded start count again. This method therefore
-         * also compares the incarnation ids, which are random and differ for every start.
+         * <p>An old copy normally reports too few startups, but repeated restarts can hide that. This method therefore
+         * also compares the random id that each run of the peer generates.
          *
-         * @param earlier the peer's earlier incarnations, newest first
-         * @param metBy the node that made this record, for the message
+         * @param earlier the ids of the peer's earlier runs, newest first
+         * @param metBy the id of the node that recorded the previous handshake, for the returned text
          */
         @Nullable
         String contradiction(Met now, List<Long> earlier, String metBy) {
@@ -92,8 +92,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Creates node metadata with default values for the omitted components: {@code witness} and {@code resident} are
-     * false, {@code namedAt} is 0, and {@code incarnations} is empty.
+     * Creates the metadata of a node that is not a witness (a voter without application state). The metadata records no
+     * completed join, no configuration index and no ids of earlier runs.
      */
     public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
         this(data, starts, quarantined, joins, met, false, false, 0, List.of());
@@ -104,8 +104,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns a copy with the node's start count incremented. {@code incarnation}, the random id of this run of the
-     * process, is added to the list of recent runs.
+     * Returns a copy of this metadata that records one more startup of the node. {@code incarnation}, the random id of
+     * this run of the process, is added to the list of recent runs.
      */
     public NodeMetadata started(long incarnation) {
         List<Long> next = Stream.concat(Stream.of(incarnation), incarnations.stream())
@@ -115,8 +115,8 @@ public record NodeMetadata(
     }
 
     /**
-     * Returns a copy of this metadata with the data directory id {@code newData}. The count of the node's starts is
-     * reset to 1.
+     * Returns a copy of this metadata with the data directory id {@code newData}. The copy records the current startup
+     * as the node's first with that directory.
      */
     public NodeMetadata with(long newData) {
         return new NodeMetadata(
@@ -138,7 +138,7 @@ public record NodeMetadata(
 
     /**
      * Returns the metadata for a data directory that has turned out to be an old copy. The directory gets a new id, and
-     * the node must not vote until it is readmitted.
+     * the node must not vote until the leader adds it to the cluster again.
      */
     public NodeMetadata renewed(long newData) {
         return with(newData).inQuarantine();
@@ -148,9 +148,9 @@ public record NodeMetadata(
      * Returns whether this node's entry in a group's configuration refers to the node's current data directory, as
      * opposed to an earlier directory that was lost.
      *
-     * <p>A group's first configuration may record no directory id. Such an entry refers to the current directory in two
-     * cases: the node bootstrapped the cluster with this directory, or the group is declared at startup and {@link
-     * #resident} is true.
+     * <p>A group's first configuration may record no directory id. The result is then true if the node bootstrapped the
+     * cluster with its current directory. For a group declared at startup, it is also true if the node has finished
+     * joining with that directory.
      *
      * @param named the directory id in the configuration, or 0
      */
@@ -187,7 +187,7 @@ public record NodeMetadata(
 
     /**
      * Returns a copy of this metadata which records that the node has lost its log. The node then must not vote or form
-     * a new cluster until the leader has readmitted it.
+     * a new cluster until the leader adds it to the cluster again.
      */
     public NodeMetadata afterDataLoss() {
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
@@ -195,16 +195,16 @@ public record NodeMetadata(
 
     /**
      * Returns a copy of this metadata which records that the cluster has rejected this node's data directory. The node
-     * then must not vote until it is readmitted, and no longer counts as an initial voter.
+     * no longer counts as an initial voter, and must not vote until the leader adds it to the cluster again.
      */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, incarnations);
     }
 
     /**
-     * Returns a copy of this metadata which allows the node to vote again, because the cluster has readmitted it after
-     * a data loss. {@code configured} is the sum of the log indexes of the configuration entries that list the node
-     * again. It is stored as {@link #namedAt}.
+     * Returns a copy of this metadata which allows the node to vote again, because it has rejoined the cluster after a
+     * data loss. {@code configured} tells how recently it rejoined: it is the sum of the log indexes of the
+     * configuration entries that list the node again.
      */
     NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);

@@ -33,7 +33,7 @@ public interface NodePorts {
      */
     long silenceNanos(long peer);
 
-    /** Returns whether a peer was heard within two heartbeat intervals. */
+    /** Returns whether a message from the peer arrived within the last two heartbeat intervals. */
     boolean responsive(long peer);
 
     /** Returns the configured node id of the member with the given numeric key, or null if there is no such member. */
@@ -49,7 +49,10 @@ public interface NodePorts {
 
     PeerAdmission peerAdmission();
 
-    /** Disconnects a voter that has lost acknowledged entries, and rejects it until it is readmitted. */
+    /**
+     * Disconnects a voter that has lost acknowledged entries, and rejects it until the leader adds it to the cluster
+     * again.
+     */
     void distrust(long key);
 
     /** Returns whether this node is stopping and refuses forwarded calls. */
@@ -69,7 +72,8 @@ public interface NodePorts {
      * Checks whether the disk has room for a command. Returns the exception with which to refuse the command, or null
      * if the command may be appended to the log.
      *
-     * @param underway supplies the bytes in flight to the log; called only when no further segment can be allocated
+     * @param underway supplies the number of bytes waiting to be written to the log; called only when the disk has no
+     *     room for another log segment
      */
     @Nullable
     MusterException full(@Nullable CommandId id, LongSupplier underway);

@@ -66,7 +66,8 @@ public final class PeerAdmission implements HandshakePolicy {
      * answer peers' handshakes. Must be called before the first handshake.
      *
      * @param replicas supplies the statuses of all groups
-     * @param everywhere supplies the statuses of the static groups that have a replica on every member
+     * @param everywhere supplies the statuses of the groups that are declared at startup and have a replica on every
+     *     member
      * @param members supplies the members' addresses, leaders first
      */
     public void begin(
@@ -207,15 +208,14 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns whether this node may act as an initial member of a group. That requires the data directory id {@code
-     * named}, from the group's first configuration, to refer to this node's current directory. Any thread may call this
-     * method.
+     * Returns whether this node may act as an initial member of a group, which requires that it still has its original
+     * data directory. {@code named} is the directory id in the group's first configuration. Thread-safe.
      */
     public boolean bootstraps(int group, long named) {
         return metadata.now().refersToThisDirectory(group, named);
     }
 
-    /** Returns whether this node has ever been readmitted after losing its data. */
+    /** Returns whether this node has ever rejoined the cluster after losing its data. */
     public boolean wasQuarantined() {
         return metadata.now().namedAt() > 0;
     }
@@ -319,7 +319,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Runs the periodic checks on peers, once per tick. It detects whether this node or a peer has been readmitted
+     * Runs the periodic checks on peers, once per tick. It detects whether this node or a peer has rejoined the cluster
      * after a data loss, drops expired join requests, and compares the voters' wall clocks.
      */
     public void tick(long now) {
@@ -354,8 +354,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns a counter by which callers detect changes. It increases when this node loses or regains its peers' trust
-     * in its data directory, and when the handshake data recorded for a peer changes.
+     * Returns a counter that lets callers detect changes. It increases when a peer's recorded handshake data changes,
+     * and when peers start or stop rejecting this node's data directory.
      */
     public long peerVersion() {
         return identity.version() + peerRegistry.version();

@@ -109,9 +109,9 @@ public final class PeerRegistry {
     }
 
     /**
-     * Keeps the identity of a peer's new data directory in memory. Called when other members have readmitted the peer
-     * after a data loss, but the local log does not show the readmission yet. {@link #tick} stores the identity on disk
-     * once the log has caught up.
+     * Keeps the identity of a peer's new data directory in memory. Called when the peer has rejoined the cluster after
+     * a data loss, but the local log does not show that yet. {@link #tick} stores the identity on disk once the log has
+     * caught up.
      */
     void expect(long key, NodeMetadata.Met directory) {
         Peer old = peer(key);
@@ -269,8 +269,8 @@ public final class PeerRegistry {
     }
 
     /**
-     * Returns whether a peer asked in its latest handshake to be readmitted after a data loss. Such a peer grants no
-     * votes.
+     * Returns whether a peer asked in its latest handshake to rejoin the cluster after a data loss. Such a peer grants
+     * no votes.
      */
     public boolean isQuarantined(long key) {
         HandshakeInfo last = of(key);

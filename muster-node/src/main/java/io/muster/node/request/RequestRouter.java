@@ -181,11 +181,11 @@ public final class RequestRouter {
     }
 
     /**
-     * Returns whether the handler of a request topic is Muster's own code, which runs on the internal pool of platform
-     * threads.
+     * Returns whether a peer's requests with this topic are served on Muster's internal pool of platform threads. That
+     * applies to the built-in topics, which start with {@code muster.}.
      *
-     * <p>The {@code muster.entities} topics are excluded. Their handlers only pass each request on to another
-     * thread, so they need no thread of that pool.
+     * <p>The {@code muster.entities} topics are excluded. Their requests are only passed on to another thread, so they
+     * do not need the pool.
      */
     private static boolean isOwnWork(String topic) {
         return topic.startsWith("muster.") && !topic.startsWith("muster.entities");

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a group's latest snapshot, shared by the applier that starts it and the thread that completes it. */
 public final class SnapshotProgress {
-    /** Counts completed and failed snapshots, on any thread. */
+    /** The node's metrics, in which completed and failed snapshots are counted. Any thread may update them. */
     final NodeMetrics metrics;
 
     /**
-     * The snapshot up to which the log can still be compacted, or null if there is none. After a snapshot, the log
-     * keeps some older entries for lagging followers. This field holds that snapshot until those entries may be deleted
-     * too.
+     * The snapshot whose log compaction is not finished yet, or null if there is none. After a snapshot, the log keeps
+     * some older entries for lagging followers. This field holds the snapshot until those entries may be deleted too.
      *
-     * <p>The snapshot thread writes this field while a snapshot is being taken. At other times the applier thread does.
+     * <p>The snapshot thread writes this field while a snapshot is being taken. At other times the thread that applies
+     * entries does.
      */
     public volatile @Nullable SnapshotMark tail;
     /**

@@ -42,7 +42,7 @@ final class SnapshotSender {
     /** The snapshot files that are kept open for peers to download, least recently used first. */
     private final LinkedHashMap<Key, OpenSnapshot> openSnapshots = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The key of the peer that most recently downloaded from this node, or 0 if there is none. */
+    /** The key of the peer that most recently downloaded a snapshot from this node, or 0 if there is none. */
     private long servedPeer;
 
     private long servedAt;

@@ -90,8 +90,8 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
     }
 
     /**
-     * A task that makes the snapshot thread write a point-in-time view of a group's state to a snapshot, while the
-     * applier thread continues to apply entries.
+     * A task that makes the snapshot thread save a point-in-time view of a group's state. The state machine continues
+     * to apply entries meanwhile.
      */
     public static final class Save extends SnapshotTask {
         final int group;
@@ -107,7 +107,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A request to sync and commit a snapshot file whose content the applier thread has already written. */
+    /** A request to sync and commit a snapshot file whose content has already been written. */
     public static final class Finish extends SnapshotTask {
         final int group;
         final SnapshotMark mark;

@@ -38,20 +38,20 @@ public final class Applier implements Duty {
 
     private static final int TASKS = 1 << 20;
     /**
-     * The maximum time for which an idle applier thread sleeps before it checks whether a snapshot is due. All groups
-     * share one log, and an idle group needs a snapshot when other groups have made that log grow. No task announces
-     * the growth, so the applier must wake periodically.
+     * The longest time that this thread sleeps, while it has no entries to apply, before it checks whether a snapshot
+     * is due. All groups share one log, and an idle group needs a snapshot when other groups have made that log grow.
+     * Nothing signals that growth, so the thread must wake periodically.
      */
     private static final long WAIT_NANOS = 5_000_000_000L;
     /**
-     * The interval at which the applier checks whether a postponed snapshot can start. The snapshot thread does not
-     * wake the applier when it finishes an earlier snapshot, so the applier polls.
+     * The interval between checks of whether a postponed snapshot can start. Polling is needed because the snapshot
+     * thread gives no signal when it finishes the previous snapshot.
      */
     private static final long SNAPSHOT_POLL_NANOS = 1_000_000_000L;
 
     /**
-     * The maximum time for which an idle applier thread sleeps while a caller's snapshot request is pending. It then
-     * checks whether the snapshot can start or has finished.
+     * The longest time that this thread sleeps while a caller's snapshot request is pending. It then checks whether the
+     * snapshot can start or has finished.
      */
     private static final long REQUEST_NANOS = 2_000_000L;
 
@@ -72,7 +72,10 @@ public final class Applier implements Duty {
     private boolean snapshotWaits;
     private long now;
 
-    /** Creates an applier that runs user code with the given class loader and container context. */
+    /**
+     * Creates a worker that applies committed entries. It runs the application's code with the given class loader and
+     * application server context.
+     */
     public Applier(
             Mailbox<LoopEvent> loop,
             NodeMetrics metrics,
@@ -226,9 +229,9 @@ public final class Applier implements Duty {
     }
 
     /**
-     * Completes the local write calls whose commands have produced a result. Returns all other waiting calls, such as
-     * writes forwarded by peers, together with those in {@code passed}, or null if there are none. The event loop
-     * answers the returned calls.
+     * Completes the writes of local callers whose commands have produced a result. Returns the remaining calls, such as
+     * writes forwarded by peers, for the event loop to answer, or null if there are none. The result includes the calls
+     * in {@code passed}.
      */
     private @Nullable List<AppliedCall> answer(
             ApplyTask.Entries task, int covered, Applied[] results, @Nullable List<AppliedCall> passed) {

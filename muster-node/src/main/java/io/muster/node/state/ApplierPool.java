@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 public final class ApplierPool {
     /**
-     * The maximum number of applier threads for each of the three kinds of group: application groups, built-in services
-     * and shards. The number is limited because each thread costs memory.
+     * The maximum number of threads that apply committed entries. Application groups, built-in services and shards each
+     * have their own threads, up to this number. The number is limited because each thread costs memory.
      */
     static final int MAX = 8;
 
@@ -35,9 +35,9 @@ public final class ApplierPool {
         SHARD;
 
         /**
-         * Returns the kind of applier thread that serves the group with the given name. The prefix {@code muster-}
-         * marks built-in services and shards. The exception is {@code muster-groups}, which lists the application's
-         * groups created at run time and counts as an application group.
+         * Classifies a group by its name as an application group, a built-in service or a shard. Each category has its
+         * own threads for applying entries. Built-in names start with {@code muster-}, but {@code muster-groups}, which
+         * lists the groups created at run time, counts as an application group.
          */
         static Kind of(String group) {
             if (!group.startsWith("muster-") || group.equals("muster-groups")) {
@@ -86,16 +86,17 @@ public final class ApplierPool {
     }
 
     /**
-     * Returns all appliers. Those that serve the application's groups come before those of built-in services and
-     * shards.
+     * Returns all workers that apply committed entries. Those of the application's groups come before those of built-in
+     * services and shards.
      */
     public List<Applier> all() {
         return List.copyOf(all);
     }
 
     /**
-     * Returns the task queue of the applier thread that serves a group. A group created at run time is assigned by its
-     * id modulo the number of application appliers. These ids are consecutive, so the groups spread evenly.
+     * Returns the task queue of the thread that applies a group's entries. A group created at run time is assigned by
+     * its id modulo the number of threads for application groups. These ids are consecutive, so the groups spread
+     * evenly.
      */
     public Mailbox<ApplyTask> tasks(int group) {
         Applier fixed = ofStaticGroups.get(group);

@@ -27,7 +27,8 @@ public final class ApplyProgress {
     }
 
     /**
-     * Records that the applier thread has just made progress and so does not hang. Returns the current monotonic time.
+     * Records that the thread which applies entries has just made progress, so that it is not reported as hung. Returns
+     * the current monotonic time.
      */
     long recordProgress() {
         long now = nanoTime.getAsLong();
@@ -40,8 +41,8 @@ public final class ApplyProgress {
     }
 
     /**
-     * Wraps a stream so that each read updates the time of the applier thread's last progress. This keeps the loading
-     * of a large snapshot from being mistaken for a hang.
+     * Wraps a stream so that each read counts as progress of the state machine. This keeps the loading of a large
+     * snapshot from being mistaken for a hang.
      */
     InputStream with(InputStream in) {
         return new FilterInputStream(in) {
@@ -63,8 +64,8 @@ public final class ApplyProgress {
     }
 
     /**
-     * Wraps a stream so that each write updates the time of the applier thread's last progress. This keeps the writing
-     * of a large snapshot from being mistaken for a hang.
+     * Wraps a stream so that each write counts as progress of the state machine. This keeps the writing of a large
+     * snapshot from being mistaken for a hang.
      */
     OutputStream with(OutputStream out) {
         return new FilterOutputStream(out) {

@@ -41,7 +41,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A task that hands the applier thread a caller's request to take and store a snapshot of a group. */
+    /** A task that takes and stores a snapshot of a group at a caller's request. */
     public static final class Snapshot extends ApplyTask {
         final Capture capture;
 

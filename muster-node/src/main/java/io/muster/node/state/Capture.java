@@ -45,7 +45,7 @@ public final class Capture {
 
     /**
      * Returns the log index at which the snapshot is to be taken. For a snapshot of the current state, the value is
-     * {@link #CURRENT} until the applier thread sets the actual index.
+     * {@link #CURRENT} until the actual index is known.
      */
     public long index() {
         return index;

@@ -20,9 +20,9 @@ final class DivergenceChecks {
     }
 
     /**
-     * Updates the divergence detectors, which compare replicas, for one applier task. A {@code Forget} task removes the
-     * group's detector. A {@code FromPeer} task is delivered to the detector. Any other task registers the detector for
-     * periodic checks.
+     * Passes a task to its group's divergence detector, which compares the states of the replicas. A peer's message is
+     * delivered to the detector. A task that discards the group's state ends the detector's periodic checks, and any
+     * other task enables them.
      */
     void accept(ApplyTask task) {
         DivergenceDetector detector = task.state.detector();

@@ -88,22 +88,22 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** Makes the applier skip the queued log entries that the just-restored snapshot {@code to} already includes. */
+    /** Skips the queued log entries that the just-restored snapshot {@code to} already includes. */
     void skipTo(SnapshotMark to) {
         skippedTo = to.last().index();
     }
 
     /**
      * Returns whether the entry at {@code index} must be skipped because a restored snapshot already includes it. This
-     * happens if the snapshot was newer than the one requested. Only the applier thread calls this.
+     * happens if the snapshot was newer than the one requested. Call only on the thread that applies entries.
      */
     boolean covers(long index) {
         return index <= skippedTo;
     }
 
     /**
-     * Returns how many leading entries must be skipped because a restored snapshot already includes them. This happens
-     * if the snapshot was newer than the one requested. Only the applier thread calls this.
+     * Returns how many entries at the start of the list must be skipped because a restored snapshot already includes
+     * them. This happens if the snapshot was newer than requested. Call only on the thread that applies entries.
      */
     int covered(List<Entry> entries) {
         long first = entries.getFirst().index();
@@ -111,7 +111,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Returns the application's command handler. Threads other than the applier may call only its thread-safe methods.
+     * Returns the application's object that executes this group's commands. Only the thread that applies entries may
+     * call those of its methods that are not thread-safe.
      */
     @Override
     public CommandHandler handler() {
@@ -125,7 +126,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /**
      * Applies committed entries and returns their results in order. Releases the state's write lock between batches, so
-     * that a long replay does not block readers. Only the applier thread calls this.
+     * that a long replay does not block readers. Call only on the thread that is assigned to this group.
      *
      * @param onProgress called for each entry, to record progress
      */
@@ -235,7 +236,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         appliedBulk = state.hasAppliedBulk();
     }
 
-    /** Returns the encoded membership as of the last applied entry. Only the applier thread calls this. */
+    /** Returns the encoded membership as of the last applied entry. Call only on the thread that applies entries. */
     @Override
     public Payload members() {
         return members;
@@ -243,7 +244,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /**
      * Returns the header for a snapshot of the current state: the id of the last applied entry and the membership at
-     * that entry. Only the applier thread may call this method, and only after at least one entry has been applied.
+     * that entry. Call only on the thread that applies entries, after at least one has been applied.
      */
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
@@ -257,14 +258,14 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /**
      * Returns a point-in-time view of the state that another thread can write to a snapshot, or null if the state
-     * machine does not support that. Only the applier thread calls this.
+     * machine does not support that. Call only on the thread that applies entries.
      */
     @Nullable
     StateWriter freeze() {
         return GuardedWriter.capture(state::freeze, notices.environment());
     }
 
-    /** Writes the state to a snapshot on the applier thread. Commands wait meanwhile, but reads can run. */
+    /** Writes the state to a snapshot on the thread that runs commands. Commands wait, but reads can run. */
     @Override
     public void save(OutputStream out) throws IOException {
         LockedSection section = LockedSection.enter();
@@ -277,7 +278,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Replaces the group's state with the content of a snapshot. Only the applier thread calls this.
+     * Replaces the group's state with the content of a snapshot. Call only on the thread that applies entries.
      *
      * @throws ApplyHaltedException if this release cannot read the snapshot
      * @throws SnapshotDamagedException if the snapshot is corrupt
@@ -324,7 +325,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         loader.rememberInitial();
     }
 
-    /** Resets the state to its value before the first entry. Only the applier thread calls this. */
+    /** Resets the state to its value before the first entry. Call only on the thread that applies entries. */
     void empty() {
         lock.lockWrite();
         try {
@@ -349,7 +350,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Runs a query on the caller's thread under the read lock, so that no entry is applied meanwhile.
      *
      * @param nanos the maximum time to wait for the read lock
-     * @throws ReadTimeoutException if the applier held the lock for the whole time
+     * @throws ReadTimeoutException if the lock was held for applying entries during the whole wait
      * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
@@ -392,11 +393,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Returns whether the event loop is waiting for entries to be applied. If so, the applier thread must wake the loop
-     * after each batch.
+     * Returns whether the event loop is waiting for entries to be applied. If so, the thread that applies them must
+     * wake the loop after each batch.
      *
-     * <p>The loop first sets this flag and then checks its mailbox. The applier first posts to the mailbox and then
-     * reads the flag. At least one thread therefore sees the other's write, and no wake-up is lost.
+     * <p>The loop first sets this flag and then checks its queue. The applying thread first posts to that queue and
+     * then reads the flag. At least one thread therefore sees the other's write, and no wake-up is lost.
      */
     boolean awaited() {
         return awaited;
@@ -434,7 +435,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
     }
 
-    /** Enables divergence detection. Must be called before the first entry is applied. */
+    /** Makes this replica compare state hashes with its peers. Call before the first entry is applied. */
     public void compareWithPeers(DivergenceContext context) {
         detector = new DivergenceDetector(context, this);
     }

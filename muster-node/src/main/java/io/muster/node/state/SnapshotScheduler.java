@@ -132,8 +132,8 @@ public final class SnapshotScheduler {
     private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
     /**
-     * Creates the snapshot scheduler for the groups of one applier thread. {@code logged} returns the number of bytes
-     * written to the log, which all groups share.
+     * Creates the snapshot scheduler for the groups whose entries are applied on one thread. {@code logged} returns the
+     * number of bytes written to the log, which all groups share.
      */
     public SnapshotScheduler(
             SnapshotStore store,
@@ -311,10 +311,7 @@ public final class SnapshotScheduler {
         return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));
     }
 
-    /**
-     * Starts a snapshot of a group, and records in the metrics for how long this kept the applier thread from applying
-     * entries.
-     */
+    /** Starts a snapshot of a group, and records in the metrics how long this delayed the applying of entries. */
     private void takeTimed(int group, Due due, long now) {
         long began = applyProgress.recordProgress();
         take(group, due, now);
@@ -352,8 +349,8 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Writes a snapshot on the applier thread, for a state machine that cannot be saved in the background. Returns the
-     * writer, which has not been committed yet, or null on failure.
+     * Writes a snapshot on the calling thread, for a state machine that cannot be saved in the background. Returns the
+     * snapshot's writer, which must still be committed, or null on failure.
      */
     private @Nullable SnapshotWriter written(int group, SnapshotMark mark, Due due) {
         SnapshotWriter writer;

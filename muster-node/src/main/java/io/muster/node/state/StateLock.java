@@ -28,16 +28,16 @@ final class StateLock {
     }
 
     /**
-     * Acquires the read lock without waiting, and returns false if the applier thread holds the write lock. An applier
-     * that is only waiting for the lock is overtaken.
+     * Acquires the read lock without waiting. Returns false if the write lock is held, as it is while entries are
+     * applied. A thread that is only waiting for the write lock does not prevent success.
      */
     boolean tryLockRead() {
         return lock.readLock().tryLock();
     }
 
     /**
-     * Acquires the read lock and returns true, or returns false after {@code nanos} nanoseconds. If the applier thread
-     * is waiting for the write lock, it goes first, so that readers cannot starve it.
+     * Acquires the read lock and returns true, or returns false after {@code nanos} nanoseconds. If the thread that
+     * applies entries is waiting for the write lock, it goes first, so that readers cannot starve it.
      */
     boolean lockRead(long nanos) throws InterruptedException {
         if (enter()) {

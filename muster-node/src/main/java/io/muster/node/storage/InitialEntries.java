@@ -54,7 +54,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     /**
      * Recovers this node's data directory id from the stored Raft configurations, after the metadata file was lost.
      * Returns empty unless some group lists the node {@code key} as its only voter and records the id. A sole voter
-     * must keep its id, because no peer could readmit it under a new one.
+     * must keep its id, because there is no other voter to approve a new one.
      */
     Optional<Long> dataOfOnlyVoter(long key) {
         return common().map(group -> newest(restored(group)))
@@ -66,14 +66,14 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Initializes the log of each group that this node does not store yet, and syncs the log.
+     * Creates and syncs the Raft log of each group that is new to this node.
      *
-     * <p>A new group's first entry is a configuration. Its voters are copied from an existing group, or are {@code
-     * initialVoters} if no usable configuration is stored. If neither source is available, the group's log starts empty
-     * and the group's leader sends the entry later.
+     * <p>The first entry lists the group's voters. They are copied from an existing group if possible, and otherwise
+     * from {@code initialVoters}. Without either, the log stays empty until the leader sends that entry.
      *
      * @param initialVoters null if this node is not an initial voter
-     * @param arrives whether the node is still joining, so that its configurations may be outdated
+     * @param arrives true if this node is still joining the cluster; the voters of existing groups may then be outdated
+     *     and are not copied
      */
     void write(@Nullable InitialVoters initialVoters, boolean arrives) {
         InitialVoters known = arrives ? null : present();

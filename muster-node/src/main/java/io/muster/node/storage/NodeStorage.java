@@ -308,8 +308,8 @@ public record NodeStorage(
 
     /**
      * Returns the node metadata to start with, corrected for a lost log or a lost metadata file. If the log was lost,
-     * the result forbids the node to vote until it is readmitted. If the metadata was lost and the node is the only
-     * voter, the data directory id is recovered from the log.
+     * the result forbids the node to vote until the leader adds it to the cluster again. If the metadata was lost and
+     * the node is the only voter, the data directory id is recovered from the log.
      */
     private static NodeMetadata reconcile(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);

@@ -329,8 +329,8 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     /**
-     * Records in the node metadata that the node must not vote until it is readmitted, and then moves the log and the
-     * snapshots to a new subdirectory named {@code damaged-N}. Returns that subdirectory.
+     * Moves the log and the snapshots to a new subdirectory named {@code damaged-N}, and returns that subdirectory.
+     * First records in the node metadata that the node must not vote until the leader adds it to the cluster again.
      */
     private Path quarantineAndMoveData(LogDevice device, boolean others) throws IOException {
         // Ignores blank metadata, with which a failed start may have replaced a damaged file.

@@ -37,10 +37,11 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Deletes the data of the groups named in {@code muster.groups.retired}. Logs a warning if data remains of other
-     * groups that the application no longer declares.
+     * Deletes the data of the groups that the operator has listed for deletion in {@code muster.groups.retired}. Logs a
+     * warning if other groups that the application no longer declares still have data.
      *
-     * @throws io.muster.DeploymentRejectedException if the application still has a retired group
+     * @throws io.muster.DeploymentRejectedException if the application still declares a group that is listed for
+     *     deletion
      */
     public void settle(List<String> retired, Collection<String> running) {
         for (String name : retired) {
@@ -68,9 +69,9 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Returns whether listing the name {@code retired} in {@code muster.groups.retired} deletes the group with the
-     * given id. A name deletes the group of that name. The name of the catalog group, which lists the groups created at
-     * run time, also deletes all of those groups.
+     * Returns whether deleting the group named {@code retired} deletes the data of the group {@code id}. That is true
+     * if they are the same group. Deleting the internal group that lists the groups created at run time also deletes
+     * all of those groups.
      */
     static boolean goesWith(String retired, int id) {
         return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(GroupIds.CATALOG_NAME));

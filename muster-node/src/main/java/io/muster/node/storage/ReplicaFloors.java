@@ -34,8 +34,8 @@ import java.util.TreeMap;
  */
 public final class ReplicaFloors {
     /**
-     * The value that {@link #floor} returns if this node may vote in a group whenever the group's configuration lists
-     * it as a voter. This is the normal case, in which the node has never deleted its copy of the group's log.
+     * The value that {@link #floor} returns if this node's right to vote in a group is not restricted. This is the
+     * normal case, in which the node has never deleted its copy of the group's log.
      */
     public static final long NONE = -1;
 
@@ -162,7 +162,7 @@ public final class ReplicaFloors {
      * lists the current directory.
      *
      * @param found the node's metadata on disk
-     * @param next its metadata from this start on
+     * @param next the metadata with which the node is now starting
      */
     void check(LogStore log, Set<Integer> placed, NodeMetadata found, NodeMetadata next) {
         if (placed.isEmpty() && missing(log) > 0) {

@@ -205,7 +205,7 @@ public final class ProposalBatcher {
     }
 
     /**
-     * Returns the number of writes that this leader has proposed to Raft but has not yet handed to the applier thread
+     * Returns the number of writes that this leader has proposed to Raft but has not yet queued for the state machine
      * as committed entries.
      */
     public int waiting() {

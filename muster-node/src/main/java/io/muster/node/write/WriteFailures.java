@@ -28,9 +28,9 @@ final class WriteFailures {
     }
 
     /**
-     * Remembers {@code refusal} if it reports a storage failure, such as a full disk. If a write that is pending now
-     * later times out for lack of a leader, the storage failure is reported as the likely cause. {@code newestOrder} is
-     * the {@link WriteCall#order} of the most recent write.
+     * Remembers {@code refusal} if it reports a storage failure, such as a full disk. If a currently pending write
+     * times out for lack of a leader, that failure is reported as the likely cause. {@code newestOrder} is the sequence
+     * number of the most recent write.
      */
     void onRefusal(MusterException refusal, long newestOrder) {
         if (refusal instanceof StorageException failure) {

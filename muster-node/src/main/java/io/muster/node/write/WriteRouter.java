@@ -65,7 +65,7 @@ public final class WriteRouter {
     private long openingSentAt;
 
     /**
-     * Creates the router of one group.
+     * Creates the component that sends this node's writes to one group's leader and retries them.
      *
      * @param seed the initial value of the counter that gives each forwarded write its request id. The value differs
      *     for each start of the process, so that a late reply from before a restart is not matched to a new write.
@@ -265,8 +265,8 @@ public final class WriteRouter {
     }
 
     /**
-     * Completes, fails or retries a write according to the result of its applied entry. Called for the results that the
-     * applier thread does not deliver to the caller itself.
+     * Completes, fails or retries a write according to the result of its applied entry. Called only if the thread that
+     * applied the entry has not already answered the caller.
      */
     public void applied(WriteCall call, Applied result, long now) {
         call.underway = false;
@@ -379,7 +379,7 @@ public final class WriteRouter {
         retry(now);
     }
 
-    /** Fails all pending commands as if their deadlines had passed. */
+    /** Fails all pending writes as if their deadlines had passed. */
     public void expireAll(long now) {
         for (WriteCall call : List.copyOf(outstanding)) {
             if (!call.settled() && call.kind == EntryKind.COMMAND) {
@@ -389,9 +389,9 @@ public final class WriteRouter {
     }
 
     /**
-     * Sends the request that opens this node's session again, if the leader has not replied within an election timeout.
-     * A reply can be dropped even though the connection stays open. The request has no deadline and all writes wait for
-     * the session, so a dropped reply would otherwise block writes indefinitely.
+     * Resends the request that opens this node's deduplication session, if the leader has not replied within an
+     * election timeout. A reply can be dropped even though the connection stays open. The request has no deadline and
+     * all writes wait for the session, so a dropped reply would otherwise block writes indefinitely.
      */
     private void resendOpening(long now) {
         WriteCall call = opening;
@@ -412,10 +412,7 @@ public final class WriteRouter {
         return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
     }
 
-    /**
-     * Cancels the retry delay of every queued write, so that the writes are retried in the current iteration of the
-     * event loop.
-     */
+    /** Cancels the retry delay of every queued write, so that the event loop retries the writes immediately. */
     private void wake(long now) {
         woken = true;
         for (WriteCall call : waiting.values()) {

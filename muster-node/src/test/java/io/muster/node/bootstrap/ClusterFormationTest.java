@@ -25,7 +25,7 @@ class ClusterFormationTest extends WithCluster {
     private static final WriteOptions SHORT = WriteOptions.of(Duration.ofMillis(400));
 
     @Test
-    void peersConfiguredByAddressOnlyFormAClusterOnlyWhenAllHaveAnswered() {
+    void peersListedWithoutNodeIdsFormAClusterOnlyWhenAllHaveAnswered() {
         cluster = Cluster.of(directory, 3).bare();
         Cluster.Member first = cluster.start(0);
         cluster.start(1);
@@ -53,7 +53,7 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void emptyDnsAnswerNeverElectsALeader() {
+    void nodeDoesNotBecomeLeaderIfDnsReturnsNoAddresses() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.discovery.dns", "nobody.invalid")
                 .with("muster.bootstrap.expect", "3");
@@ -72,7 +72,7 @@ class ClusterFormationTest extends WithCluster {
     }
 
     @Test
-    void emptyDiscoveryResultAfterARestartDoesNotChangeTheQuorum() {
+    void restartedNodeStillNeedsAQuorumIfDiscoveryFindsNoPeers() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
         cluster.converge();

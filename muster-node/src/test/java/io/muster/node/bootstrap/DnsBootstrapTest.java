@@ -85,7 +85,7 @@ class DnsBootstrapTest extends WithCluster {
     }
 
     @Test
-    void discoveryFileWrittenAfterStartupFormsACluster() throws IOException {
+    void nodesFormAClusterFromADiscoveryFileWrittenAfterTheyStarted() throws IOException {
         Path file = directory.resolve("peers.txt");
         cluster = Cluster.of(directory, 3)
                 .with("muster.peers", "")

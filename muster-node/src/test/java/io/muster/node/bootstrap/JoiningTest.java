@@ -56,7 +56,7 @@ class JoiningTest extends WithCluster {
 
     /** In Kubernetes all pods share one configuration, and the manual advises this setting once the cluster exists. */
     @Test
-    void existingMembersCanRestartWithTheJoinSetting() {
+    void existingMembersRestartNormallyEvenIfConfiguredToJoinACluster() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         cluster.startFirst(3);
         cluster.leader().write("before");

@@ -54,7 +54,7 @@ class SingleInitialVoterTest extends WithCluster {
     }
 
     @Test
-    void firstNodeRestoredFromAnOldDiskCopyDoesNotKeepRunningAsASecondCluster() {
+    void bootstrapNodeRestoredFromAnOldDiskCopyDoesNotKeepRunningAsASecondCluster() {
         cluster = Cluster.of(directory, 3).initialVoters(1);
         cluster.start(0).write("zero");
         cluster.stop(0);

@@ -68,7 +68,7 @@ class QuarantineTest {
     }
 
     @Test
-    void replicaThatDiffersFromItsPeersOnlyInACommandResultWarnsAndKeepsServing() {
+    void replicaWithADifferentCommandResultButTheSameStateWarnsAndKeepsServing() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
         Payload report =
                 new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY)).encode();

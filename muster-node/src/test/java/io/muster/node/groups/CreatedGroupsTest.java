@@ -207,7 +207,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void createFailsAtTheConfiguredGroupLimit() {
+    void creatingAGroupFailsAtTheConfiguredGroupLimit() {
         cluster = Cluster.of(directory, 1).with("muster.limits.groups", "2");
         cluster.kinds = Map.of("sum", () -> TypedStateMachine.of(new Sum()));
         var administration = cluster.start(0).node().administration();
@@ -220,7 +220,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** Each segment's header lists all groups, and overflowing it would halt the node. */
     @Test
-    void creatingAGroupFailsAtTheGroupLimitThatTheLogSegmentSizeImposes() {
+    void logSegmentSizeLimitsHowManyGroupsCanBeCreated() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.log.segment-size", "32KiB")
                 .with("muster.limits.command-size", "2KiB");
@@ -250,7 +250,7 @@ class CreatedGroupsTest extends WithCluster {
 
     /** A failure on the event loop would halt every node, again at each restart. */
     @Test
-    void aNewGroupWhoseStateHashThrowsFailsWithoutHaltingTheNode() {
+    void groupCreationFailsWithoutHaltingTheNodeIfHashingTheStateThrows() {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("sum", () -> new Journal() {
             @Override
@@ -432,7 +432,7 @@ class CreatedGroupsTest extends WithCluster {
     }
 
     @Test
-    void joiningNodeReceivesTheCreatedGroups() {
+    void joiningNodeReplicatesTheGroupsCreatedAtRunTime() {
         start(4, 3);
         assertEquals(5, add(create(0), 5));
         cluster.start(3);

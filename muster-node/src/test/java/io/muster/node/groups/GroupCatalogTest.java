@@ -67,7 +67,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void nameIsReusableOnlyAfterAMajorityHasStoppedTheDeletedGroup() {
+    void deletedGroupsNameIsReusableOnlyAfterAMajorityOfItsReplicasHasStopped() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         left(id, 2);
@@ -107,7 +107,7 @@ class GroupCatalogTest {
 
     /** Guards against: a delayed create command makes the group appear after its deletion. */
     @Test
-    void createCommandIsRefusedIfALaterDeleteOfTheSameNameIsAppliedFirst() {
+    void delayedCreateIsRefusedIfADeleteOfTheSameGroupOvertakesIt() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         assertEquals(0, order(new Delete(NAME, 0)).id());
         assertEquals(Verdict.CHANGED, order(creation).verdict());
@@ -139,7 +139,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void groupDeletionWaitsForAMajorityOfTheNewestConfigurationThatAMemberReported() {
+    void groupDeletionCompletesOnlyAfterAMajorityOfItsLatestVotersHasStopped() {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 1, 1, 4, 5);
@@ -151,7 +151,7 @@ class GroupCatalogTest {
 
     /** Node 1 was the leader before node 2, and appended a configuration that no other node received. */
     @Test
-    void groupDeletionWaitsForAMajorityOfTheConfigurationWithTheHighestTerm() {
+    void groupDeletionPicksTheLatestMembershipByTermRatherThanByLogIndex() {
         int id = create("a").id();
         members = Membership.ofVoters(2, 3, 5, 6, 7);
         order(new Delete(NAME, id));
@@ -175,7 +175,7 @@ class GroupCatalogTest {
     }
 
     @Test
-    void createIsRefusedIfTheNameBelongsToAnotherKindOfGroupOrTheGroupLimitIsReached() {
+    void createIsRefusedForANameUsedByAnotherStateMachineTypeOrAtTheGroupLimit() {
         create("a");
         Answer other = create("b");
         assertEquals(Verdict.OTHER_KIND, other.verdict());

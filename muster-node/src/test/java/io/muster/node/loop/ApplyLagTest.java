@@ -43,7 +43,7 @@ class ApplyLagTest {
     }
 
     @Test
-    void pausedNodeIsCaughtUpOnlyAfterApplyingACommitIndexReceivedAfterThePause() {
+    void pausedNodeCountsAsCaughtUpOnlyAfterApplyingUpToAFreshCommitIndex() {
         assertTrue(lag.update(5, 5, true, 1).caughtUp());
         lag.away(100);
         lag.heard(100, 5, true);

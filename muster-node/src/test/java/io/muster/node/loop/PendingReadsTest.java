@@ -202,7 +202,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void sessionReadSendsAReadIndexRequestOnlyIfItsTokenIsAheadOfTheCommitIndex() {
+    void sessionReadAsksTheLeaderOnlyIfItNeedsAnEntryBeyondTheLocalCommitIndex() {
         ReadCall there = arrive(ReadCall.Need.SEEN, APPLIED);
         ReadCall underway = arrive(ReadCall.Need.SEEN, COMMITTED);
         gate.sendRequests(0);
@@ -220,7 +220,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("RD6")
-    void stalenessIsMeasuredFromWhenTheReadIndexWasRequested() {
+    void ageOfTheLocalStateIsMeasuredFromWhenTheReadIndexWasRequested() {
         assertFalse(readLeases.known());
         arrive();
         gate.sendRequests(1_000);
@@ -233,7 +233,7 @@ class PendingReadsTest {
 
     @Test
     @Tag("L5")
-    void closeFailsPendingReadsInEveryStage() {
+    void closeFailsPendingReadsWhetherUnsentUnconfirmedOrConfirmed() {
         ReadCall confirmed = arrive();
         gate.sendRequests(0);
         gate.answered(asked.get(0), 7, 5);

@@ -57,7 +57,7 @@ class OnlyVoterTest extends AdmissionFixture {
 
     /** n1 was once the only voter, was removed, and now replays the log from the start. */
     @Test
-    void aWipedNodeDoesNotRegainVotingRightsFromTheBootstrapConfiguration() {
+    void wipedNodeMayNotVoteEvenIfTheInitialConfigurationListsItAsAVoter() {
         standsAloneWithoutAName(NodeMetadata.fresh(7, false), false);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).renewed(8), true);
         standsAloneWithoutAName(NodeMetadata.fresh(7, true), true);

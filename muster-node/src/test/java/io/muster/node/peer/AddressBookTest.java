@@ -80,7 +80,7 @@ class AddressBookTest {
     }
 
     @Test
-    void nonMemberThatAnswersAProbeIsIgnored() {
+    void addressAtWhichANonMemberAnswersIsNotListedAsAPeerAddress() {
         book.identified(bare("h3"), hello("stranger"));
         assertEquals(Set.of(PeerAddress.of("n1", "h1", 1), PeerAddress.of("n2", "h2", 2)), changed());
     }
@@ -107,7 +107,7 @@ class AddressBookTest {
     }
 
     @Test
-    void addressOfAnAddedMemberIsListedUntilAGracePeriodAfterItsRemoval() {
+    void addressOfARemovedMemberIsKeptForAGracePeriod() {
         Membership three = InitialVoters.of(List.of("n1", "n2", "n3")).membership();
         Membership four = three.with(List.of(new Membership.Change(
                 NodeKey.of("n4"),

@@ -30,7 +30,7 @@ class LocalIdentityTest extends AdmissionFixture {
     }
 
     @Test
-    void aNodeThatLostDataIsTrustedAgainOnlyAfterACommittedConfigurationReadmitsIt() {
+    void nodeThatLostDataMayVoteAgainOnlyOnceItsRejoiningIsCommitted() {
         admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
         status = status(naming("n1", 1), 110, 0);
         admission.tick(0);

@@ -44,7 +44,7 @@ class MemberInfoTest {
     }
 
     @Test
-    void truncatedMemberInfoFailsToDecodeAndEmptyInfoYieldsTheHexKeyAsId() {
+    void truncatedMemberInfoIsRejectedAndEmptyInfoGetsAPlaceholderNodeId() {
         byte[] bytes = FULL.encode().toArray();
         assertThrows(MalformedValueException.class, () -> MemberInfo.decode(Arrays.copyOf(bytes, bytes.length - 1)));
         Membership.Member unknown = new Membership.Member(255, Membership.Standing.VOTER, false, Payload.EMPTY);

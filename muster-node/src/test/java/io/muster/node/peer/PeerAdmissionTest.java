@@ -112,7 +112,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
-    void voteOfAWipedPeerIsIgnoredUntilTheLocalLogShowsItsReadmission() {
+    void voteOfAWipedPeerIsIgnoredUntilTheLocalLogShowsThatItRejoined() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
         IdentityFence group = fence(1);
@@ -144,7 +144,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Another group has readmitted n2, but this newly started group has not. */
     @Test
-    void votesOfAWipedMemberAreIgnoredUntilTheGroupReadmitsIt() {
+    void votesOfAWipedMemberAreIgnoredUntilItHasRejoinedTheGroup() {
         Message vote = new Message.VoteReply(-5, N2, N1, 5, false, 1, true);
         IdentityFence late = fence(-5);
         status = status(naming(6), 3, 3);
@@ -160,7 +160,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Here n1 itself has lost its data, and only another group has readmitted it. */
     @Test
-    void nodeWithALostDirectoryDoesNotVoteInAGroupBeforeReadmission() {
+    void wipedNodeDoesNotVoteInAGroupUntilTheGroupRecordsItsNewDataDirectory() {
         Message vote = new Message.Vote(-5, N1, N2, 5, true, 1, new EntryId(8, 4), false);
         IdentityFence late = fence(-5);
         assertTrue(late.maySend(vote));
@@ -175,7 +175,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void firstHandshakeOfAPeerIsRejectedIfTheLogRecordsAnotherDataDirectory() {
+    void peerIsRejectedAtFirstContactIfTheLogListsItWithAnotherDataDirectory() {
         status = status(naming(6), 3, 3);
         assertEquals(DisconnectReason.OTHER_DATA, answer(7, 1, 100));
         assertNull(answer(6, 4, 100));
@@ -190,7 +190,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Automatic repair uses this count to find out whether a majority runs. */
     @Test
-    void onlyAVoterAnswersAProbeWithTheNumberOfVoters() {
+    void nodeReportsTheVoterCountToAnAskingPeerOnlyIfItIsAVoterItself() {
         Hello asks = Greeting.of("n2").lane(Hello.PROBE).hello();
         assertEquals(3, admission.info(0, asks).voters());
         assertEquals(0, admission.info(0, n2(5, 1, 100, Admission.NOTHING)).voters(), "that one has not asked");
@@ -201,7 +201,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void peerThatReportsItsOwnDataLossIsQueuedForReadmission() {
+    void peerThatReportsItsOwnDataLossIsQueuedToRejoinTheCluster() {
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 100, Admission.AGAIN), false));
         assertEquals(1, admission.claims().all().size());
     }
@@ -239,7 +239,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a promoted node still withholds a vote that the majority needs. */
     @Test
-    void aWipedPeerIsDistrustedUntilItsHandshakeStopsAskingForReadmission() {
+    void wipedPeerCountsAsUnableToVoteWhileItIsStillAskingToRejoin() {
         assertFalse(admission.peerRegistry().isQuarantined(N2));
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));
@@ -258,7 +258,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a member with an old configuration quarantines a readmitted node, and the quorum is lost. */
     @Test
-    void aNodeWithRolledBackDataDoesNotVoteUntilAConfigurationReadmitsIt() {
+    void nodeRestoredFromAnOldDiskCopyDoesNotVoteUntilItHasRejoinedTheCluster() {
         long before = metadata.now().data();
         admission.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
         assertFalse(admission.identity().isQuarantined());
@@ -355,14 +355,14 @@ class PeerAdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void initialVoterStopsVotingWhenToldByAMemberOfAnyGroupThatItHasLostData() {
+    void initialVoterStopsVotingIfAPeerInAnyOfItsGroupsReportsTheVotersDataLoss() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
     }
 
     @Test
-    void joiningNodeIgnoresBootstrapConfigurationsWhenDecidingWhetherAPeerHasLeft() {
+    void joiningNodeTreatsAPeerAsRemovedIfOnlyAnInitialConfigurationListsIt() {
         Membership without = naming("n1", 5)
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
@@ -384,7 +384,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: the log reverts to the old id before the node connects, in an endless cycle. */
     @Test
-    void anInMemoryNodeAcceptsAWipedPeerOnceAConfigurationHasReadmittedIt() {
+    void inMemoryNodeAcceptsAWipedPeerOnceTheLogShowsThatThePeerRejoined() {
         open(NodeMetadataFile.inMemory(NodeMetadata.fresh(1, false)));
         assertNull(answer(5, 0, 100));
         assertEquals(5, admission.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");
@@ -396,7 +396,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     /** Guards against: a lagging peer quarantines a voter that does not know its commit index yet. */
     @Test
-    void peerWithANewDataDirectoryIsAcceptedIfAnUncommittedConfigurationMakesItAVoter() {
+    void wipedPeerIsAcceptedAsSoonAsTheLogListsItAsAVoterWithItsNewDataDirectory() {
         Membership votes = THREE.with(List.of(
                 new Change(N1, Standing.VOTER, MemberInfo.of("n1").withData(1).encode()),
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));

@@ -39,7 +39,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void wipedNodeIsReadmittedAutomatically() {
+    void wipedNodeRejoinsTheClusterAutomatically() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();
@@ -81,7 +81,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void nodeRestoredFromAnOldCopyIsDetectedAndReadmitted() {
+    void nodeRestoredFromAnOldDiskCopyIsDetectedAndRejoinsTheCluster() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.converge();
@@ -114,7 +114,7 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
-    void nodeThatLostItsCustomLogButKeptItsSnapshotsIsReadmitted() {
+    void nodeThatLostItsCustomLogButKeptItsSnapshotsRejoinsTheCluster() {
         cluster = Cluster.of(directory, 3).with("muster.snapshot.entries", "40");
         cluster.storage = new SegmentsApart();
         cluster.startFirst(3);
@@ -132,7 +132,7 @@ class ReadmissionTest extends WithCluster {
 
     /** The new group has an empty log, and its name sorts before that of the default group. */
     @Test
-    void groupFirstDeclaredAtARestartIsNotMistakenForDataLoss() {
+    void groupAddedAtARestartIsNotMistakenForDataLoss() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("one");
         cluster.awaitContact();

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class RoundTripTimeTest {
     @Test
-    void estimateStartsAtTheLowestInitialSampleAndWeightsLaterSamplesByOneEighth() {
+    void roundTripEstimateStartsAtTheLowestSampleAndThenFollowsAMovingAverage() {
         RoundTripTime time = new RoundTripTime();
         assertEquals(-1, time.micros());
         LongStream.of(900_000, 100_000, 300_000, 200_000).forEach(time::add);

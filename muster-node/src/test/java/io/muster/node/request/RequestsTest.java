@@ -70,7 +70,7 @@ class RequestsTest extends WithCluster {
     }
 
     @Test
-    void failedRequestReportsAnUnknownOutcomeIfItsHandlerMayHaveRun() throws Exception {
+    void failedRequestReportsAnUnknownOutcomeIfTheReceiverMayHaveProcessedIt() throws Exception {
         startConnected(2);
         assertFails(Reason.UNREACHABLE, Outcome.DEFINITE, at(0).send("n9", "echo", PING, Cluster.TIMEOUT));
         AutoCloseable throwing = at(1).serve("t", body -> {

@@ -121,7 +121,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void downloadRestartsIfTheNextSourceHasADifferentSnapshot() {
+    void downloadRestartsIfItSwitchesToAPeerWithADifferentSnapshot() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 150, BYTES);
         Snapshots.take(third.store, 1, 140, BYTES);
@@ -138,7 +138,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void downloadRestartsIfTheNextFollowerEncodesTheSnapshotDifferently() {
+    void downloadRestartsIfItSwitchesToAFollowerWhoseSnapshotHasDifferentBytes() {
         byte[] content = Snapshots.content(9, BYTES - 300);
         try (SnapshotWriter writer = third.store.write(1, mark)) {
             writer.write(content, 0, content.length);
@@ -154,7 +154,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** Guards against: each unreachable member delays the request to the leader by five seconds. */
     @Test
-    void unresponsiveFollowerIsSkippedForAMinuteInAllGroups() {
+    void noGroupAsksAnUnresponsiveFollowerForASnapshotForOneMinute() {
         for (int group = 1; group <= 5; group++) {
             Snapshots.take(leader.store, group, 100, 500);
             Snapshots.take(other.store, group, 100, 500);
@@ -209,7 +209,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
-    void followerSendsSnapshotsToOnePeerAtATimeAndToNoneWhileDownloading() {
+    void followerThatIsBusyWithASnapshotTransferServesNoOtherDownload() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
         Snapshots.take(other.store, 2, 100, BYTES);
@@ -232,7 +232,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
 
     /** Guards against: the snapshot thread spins. */
     @Test
-    void deletingAGroupCancelsTheSearchForAPeerToDownloadItsSnapshotFrom() {
+    void deletingAGroupCancelsItsPendingSnapshotDownload() {
         Snapshots.take(other.store, 1, 200, BYTES);
         Snapshots.take(leader.store, 2, 100, 500);
         follower.offer(leader, 1, mark, other);

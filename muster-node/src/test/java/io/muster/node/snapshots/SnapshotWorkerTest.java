@@ -188,7 +188,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
     }
 
     @Test
-    void downloadRestartsIfTheNewSourceEncodesTheStateDifferently() {
+    void downloadRestartsIfItSwitchesToAPeerWhoseSnapshotHasDifferentBytes() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         byte[] content = Snapshots.content(9, BYTES - 300);
         try (SnapshotWriter writer = other.store.write(1, mark)) {

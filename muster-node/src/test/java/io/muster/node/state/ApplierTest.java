@@ -96,7 +96,7 @@ class ApplierTest {
     }
 
     @Test
-    void requestedSnapshotIsTakenAtItsIndexInTheMiddleOfABatch() {
+    void snapshotIsTakenAtTheRequestedLogIndexEvenInsideABatchOfEntries() {
         capture().at(3);
         apply(1, 5);
         applier.doWork(0);
@@ -117,7 +117,7 @@ class ApplierTest {
     }
 
     @Test
-    void installingTheLeadersSnapshotFailsAPendingRequestToSnapshotAtThatIndex() throws IOException {
+    void pendingRequestForALocalSnapshotFailsWhenTheLeadersSnapshotIsInstalled() throws IOException {
         Capture capture = capture();
         capture.at(10);
         applier.tasks().offer(new ApplyTask.Restore(1, state, snapshot(10)));

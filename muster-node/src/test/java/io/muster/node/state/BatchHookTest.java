@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class BatchHookTest {
     @Test
-    void aBatchEndsAtATermChangeOrAtTheMaximumEntryCount() {
+    void batchOfAppliedEntriesEndsAtATermChangeOrAtTheMaximumEntryCount() {
         List<String> batches = new ArrayList<>();
         GroupStateMachine state = new GroupStateMachine("g", new CommandHandler() {
             @Override

@@ -90,7 +90,7 @@ class SnapshotSchedulerTest {
 
     /** The applier may run no check during a snapshot, because it is idle or writes the state itself. */
     @Test
-    void pauseAfterASnapshotLastsAsLongAsThatSnapshotTookToWrite() {
+    void nextSnapshotIsDelayedByTheTimeThatThePreviousOneTook() {
         write(1_000);
         now = 50;
         ((SnapshotTask.Finish) tasks().getFirst()).progress.end();

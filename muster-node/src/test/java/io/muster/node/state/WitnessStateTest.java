@@ -67,7 +67,7 @@ class WitnessStateTest {
     }
 
     @Test
-    void snapshotThatBecomesDueWhileTheWorkerIsBusyIsTakenLater() {
+    void snapshotThatBecomesDueWhileAnotherIsBeingWrittenIsTakenLater() {
         SnapshotTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
         assertTrue(scheduler.takeDueSnapshots(0), "it has to be asked again");

@@ -134,7 +134,7 @@ class CompactionTest extends WithCluster {
 
     /** The new group takes its members from the other groups, whose configurations are only in snapshots. */
     @Test
-    void groupFirstDeclaredAtARestartElectsALeaderEvenIfTheSharedLogIsCompacted() {
+    void groupAddedAtARestartElectsALeaderEvenIfTheNodesLogWasCompacted() {
         cluster = often(1);
         cluster.start(0);
         write(1, 100);

@@ -43,7 +43,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void lowDiskWarningStartsBelowTheThresholdAndClearsOnlyOnePercentAboveIt() {
+    void lowDiskWarningLastsUntilFreeSpaceIsOnePercentAboveTheThreshold() {
         check(50);
         assertNull(health.warning(), "at the mark");
         check(49);
@@ -92,7 +92,7 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void unknownCapacityOrZeroWatermarkGivesNoWarning() {
+    void noLowDiskWarningIsGivenIfTheDiskSizeIsUnknownOrTheThresholdIsZero() {
         diskMonitor.check();
         assertEquals(-1, free());
         disk.room(0);

@@ -118,7 +118,7 @@ public class ForcedRecoveryTest extends WithCluster {
 
     /** The first new cluster has lost its majority as well. */
     @Test
-    void clusterRecoveredTwiceRejectsMembersOfBothEarlierClusters() {
+    void afterTwoForcedRecoveriesMembersOfBothEarlierClustersAreRejected() {
         cluster = Cluster.started(directory, 3);
         stopAll();
         Directories.wipe(cluster.data(1));

@@ -144,7 +144,7 @@ class LogOpenerTest {
 
     /** The snapshot lists this node id as the only voter, but refers to an earlier data directory. */
     @Test
-    void nodeThatLostItsLogAfterRejoiningMayNotVoteEvenAsItsSnapshotsOnlyVoter() throws IOException {
+    void secondDataLossBarsANodeFromVotingEvenIfAnOldSnapshotListsNoOtherVoter() throws IOException {
         NodeStorage before = open(new CustomLog(new MemoryLog()));
         Payload members = before.restored(1).configs().get(0).payload();
         before.metadata().write(before.metadata().metadata().renewed(8));
@@ -178,7 +178,7 @@ class LogOpenerTest {
     }
 
     @Test
-    void verifyingADataDirectoryKeepsTemporaryFilesInACustomStorage() {
+    void verifyingADataDirectoryDoesNotDeleteTemporaryFilesOfACustomStorage() {
         FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
         open(storage).close();
         LogDevice files = new FileDevice(storage.path());

@@ -82,7 +82,7 @@ class NodeStorageTest {
 
     /** Guards against: a node killed while joining bootstraps a group with a different first entry. */
     @Test
-    void joiningNodeDoesNotBootstrapExistingGroups() {
+    void joiningNodeWritesNoInitialLogEntryForGroupsThatTheClusterAlreadyHas() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
         NodeStorage.Origin joins = NodeStorage.Origin.joining(new ClusterId(1, 2));
         NodeStorage first = NodeStorage.open(config, joins, List.of(1, 2), NodeEnvironment.REAL, Storage.STANDARD);

@@ -118,7 +118,7 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void damagedLogIsDetectedAndMovedAsideAndTheNodeIsReadmitted() {
+    void repairMovesADamagedLogAsideAndTheNodeRejoinsTheCluster() {
         Path data = stoppedNode(false);
         assertEquals(List.of(), verify(data));
         assertFalse(DataDirectory.at(data).repair().rejoins());

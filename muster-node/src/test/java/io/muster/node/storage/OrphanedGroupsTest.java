@@ -64,7 +64,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void aGroupRemovedFromTheApplicationBlocksCompactionUntilItIsConfiguredAsRetired() {
+    void dataOfAnUnusedGroupBlocksCompactionUntilTheGroupIsConfiguredForDeletion() {
         try (MusterNode node = start("", "a", "b")) {
             write(node, "a");
             write(node, "b");
@@ -88,7 +88,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void aStartWithAnInvalidListOfRetiredGroupsDeletesNoData() {
+    void invalidListOfGroupsToDeleteFailsStartupWithoutDeletingAnyData() {
         try (MusterNode node = start("", "a", "b")) {
             write(node, "a");
         }
@@ -99,7 +99,7 @@ class OrphanedGroupsTest {
     }
 
     @Test
-    void startFailsIfAGroupListedAsRetiredIsStillDeclared() {
+    void startFailsIfAGroupConfiguredForDeletionIsStillUsedByTheApplication() {
         DeploymentRejectedException refused = assertThrows(
                 DeploymentRejectedException.class, () -> start("a", "a").close());
         assertTrue(String.valueOf(refused.getMessage()).contains("muster.groups.retired"), refused::toString);

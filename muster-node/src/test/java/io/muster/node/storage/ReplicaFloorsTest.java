@@ -72,7 +72,7 @@ class ReplicaFloorsTest {
     }
 
     @Test
-    void aCorruptPlacementFileFailsTheStartUnlessTheLogIsNew() {
+    void corruptShardPlacementFileFailsStartupUnlessTheLogWasJustCreated() {
         fillAndDrop(new EntryId(9, 4));
         try (LogDevice.File file = device.open("placement.state")) {
             file.write(30, ByteBuffer.wrap(new byte[] {1}));

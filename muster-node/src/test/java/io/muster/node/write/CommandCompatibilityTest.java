@@ -64,7 +64,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void commandSupportCheckIgnoresRemovedMembersAndThoseThatAnnounceNoCommands() {
+    void commandIsNotBlockedByRemovedMembersOrByMembersWhoseSupportIsUnknown() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
@@ -75,7 +75,7 @@ class CommandCompatibilityTest {
 
     /** A peer with too many commands lists none, and may have some that this leader lacks. */
     @Test
-    void leaderRefusesACommandTypeItLacksEvenIfAPeersSupportedTypesAreUnknown() {
+    void leaderRefusesACommandThatItCannotApplyEvenIfAPeerMightSupportIt() {
         node.meets(3, false);
         assertNull(refusal(2));
         assertLacks("n1", 5);
@@ -98,7 +98,7 @@ class CommandCompatibilityTest {
     }
 
     @Test
-    void theFirstBulkWriteNeedsEveryMemberToAnnounceSupport() {
+    void firstBulkWriteIsRefusedUnlessEveryMemberIsKnownToSupportBulkWrites() {
         members = Membership.ofVoters(1, 2);
         assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("has not met"));
         node.peerAdmission().peerRegistry().note(2, HandshakeInfo.NONE);

@@ -130,7 +130,7 @@ class ProposalBatcherTest {
     }
 
     @Test
-    void losingLeadershipReportsOnlyAppendedProposalsAsLost() {
+    void losingLeadershipReportsAProposalAsLostOnlyIfItWasAlreadyInTheLog() {
         Waiter appended = propose(1);
         Waiter asked = propose(2);
         proposals.flush(false, 0);

@@ -185,7 +185,7 @@ class WriteRouterTest {
 
     /** With three full disks the leadership rotates, but the caller must learn the real cause. */
     @Test
-    void timedOutWriteReportsAFullDiskEvenIfItsLastRetryMetALeaderChange() {
+    void writeRefusedForAFullDiskReportsThatCauseAtItsTimeoutDespiteALeaderChange() {
         WriteRouter calls = forwarder(1);
         WriteCall call = call(1);
         calls.arrive(call, 0);
@@ -220,7 +220,7 @@ class WriteRouterTest {
 
     /** New commands are refused for the whole rolling upgrade, which may take long. */
     @Test
-    void commandUnknownToAMemberDoesNotBlockOtherCommands() {
+    void writeRefusedAsUnsupportedByAMemberDoesNotBlockLaterWrites() {
         node.meets(3, false, 1);
         WriteRouter calls = forwarder(1);
         calls.leaderIs(1, true, 0);
