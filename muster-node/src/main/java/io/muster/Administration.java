@@ -129,8 +129,9 @@ public interface Administration {
      * Creates a group on all members, including those that are down or join later. Does nothing if a group with the
      * same name and kind exists. Reusing the name of a deleted group creates a new, empty group.
      *
-     * @param name the group name, matching {@code [a-z][a-z0-9-]{0,62}}; not the name of a static group
-     * @param kind a kind registered with {@link MusterNode.Builder#kind}
+     * @param name the group name, matching {@code [a-z][a-z0-9-]{0,62}}; not the name of a group declared at startup
+     * @param kind the name under which the group's state machine factory was registered with {@link
+     *     MusterNode.Builder#kind}
      * @param timeout the maximum time to wait
      * @return the group on this node; calls to it wait until its first leader is elected
      * @throws GroupException if the group cannot be created or does not start on this node in time

@@ -52,7 +52,10 @@ public interface ApplyContext {
      */
     Instant time();
 
-    /** {@return the id of the logical call, as the caller sees it in exceptions and results} */
+    /**
+     * {@return the id of the command being applied, which is the same for all its retries} The caller sees this id in
+     * exceptions and results.
+     */
     CommandId commandId();
 
     /**

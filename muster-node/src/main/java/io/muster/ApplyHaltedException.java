@@ -16,7 +16,7 @@ public class ApplyHaltedException extends MusterException {
     private final long index;
 
     /**
-     * Creates an exception for the entry at which the applier stopped.
+     * Creates an exception that reports the log entry at which this node stopped applying the log.
      *
      * @param index the index of that entry, or 0 if it is unknown
      * @param text a description of the failure

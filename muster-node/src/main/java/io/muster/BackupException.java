@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public class BackupException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Why the call failed. */
+    /** The reasons why a snapshot, backup or restore can fail. */
     public enum Reason {
         /** The deadline passed or an I/O operation failed. A retry can succeed. */
         FAILED("MUSTER-0750"),
@@ -28,7 +28,7 @@ public class BackupException extends MusterException {
     private final Reason reason;
 
     /**
-     * Creates an exception.
+     * Creates an exception for a failed snapshot, backup or restore.
      *
      * @param reason why the call failed
      * @param text what happened, and what to do

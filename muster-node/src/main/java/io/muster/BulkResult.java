@@ -42,7 +42,7 @@ public final class BulkResult<T extends @Nullable Object> {
         return index;
     }
 
-    /** {@return the number of commands} */
+    /** {@return the number of commands in the bulk write} */
     public int size() {
         return parts.size();
     }

@@ -147,8 +147,8 @@ public sealed interface ClusterEvent {
     record NodeNotReady(String group, long term, String node, String reason) implements ClusterEvent {}
 
     /**
-     * A member has been silent for an election timeout, or its connection was reset. Emitted for each static group, but
-     * not for groups created at run time.
+     * A member has been silent for an election timeout, or its connection was reset. Emitted for each group declared at
+     * startup, but not for groups created at run time.
      *
      * @param group name of the group
      * @param term current term
@@ -157,8 +157,7 @@ public sealed interface ClusterEvent {
     record MemberSuspected(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * A member has become reachable, for the first time or again. Emitted for the same groups as
-     * {@link MemberSuspected}.
+     * A member has become reachable, for the first time or again. Emitted only for groups declared at startup.
      *
      * @param group name of the group
      * @param term current term
@@ -167,7 +166,7 @@ public sealed interface ClusterEvent {
     record MemberJoined(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * The labels of a member, or of this node, have changed. Emitted for the same groups as {@link MemberSuspected}.
+     * The labels of a member, or of this node, have changed. Emitted only for groups declared at startup.
      *
      * @param group name of the group
      * @param term current term
@@ -305,7 +304,7 @@ public sealed interface ClusterEvent {
      * @param group name of the group
      * @param term the group's term as known to this node
      * @param node id of this node
-     * @param kind the kind that the group was created with
+     * @param kind the registered name of the factory that created the group's state machine
      */
     record GroupBegun(String group, long term, String node, String kind) implements ClusterEvent {}
 

@@ -26,7 +26,7 @@ public final class CommandResult {
         return index;
     }
 
-    /** {@return a copy of the encoded result that the group's handler returned} */
+    /** {@return a copy of the encoded result that the state machine returned for the command} */
     public byte[] bytes() {
         return bytes.clone();
     }

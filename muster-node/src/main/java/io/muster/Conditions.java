@@ -85,7 +85,8 @@ public interface Conditions {
     Contact member(String id);
 
     /**
-     * {@return the conditions on the number of reachable members, including this node, that match a predicate}
+     * {@return an object for waiting until enough, or too few, reachable members match a predicate} This node is
+     * counted too.
      *
      * <pre>{@code
      * node.when().members(Member::voter).atLeast(3).thenRun(() -> beginImport());

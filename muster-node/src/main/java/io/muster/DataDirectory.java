@@ -76,8 +76,8 @@ public interface DataDirectory {
      * a leader that lacks committed entries. If anything is lost, all data is moved to a subdirectory instead. The node
      * then starts empty, does not vote, and resynchronizes from the leader as a learner.
      *
-     * <p>Repair one node at a time and wait until it is ready; the leader needs a majority of the other members to
-     * readmit it. This method cannot move the data of a custom storage; the exception then says what to do.
+     * <p>Repair one node at a time and wait until it is ready; the leader needs a majority of the other members to let
+     * it rejoin. This method cannot move the data of a custom storage; the exception then says what to do.
      *
      * @return a report of the repair
      * @throws DeploymentRejectedException if a node is using the directory, or the directory does not exist
@@ -125,7 +125,7 @@ public interface DataDirectory {
         throw new UnsupportedOperationException(getClass().getName() + " restores no backups");
     }
 
-    /** The severity of a finding. */
+    /** The severity of a problem found in a data directory. */
     enum Meaning {
         /** A problem that the node corrects automatically at its next start. */
         HARMLESS("no action needed; the next start corrects it"),

@@ -46,7 +46,7 @@ public interface Group {
      * node rejects the call immediately. Bytes that are not a command of this group are rejected before they enter the
      * log.
      *
-     * @param command the bytes for the group's handler; not copied, so do not modify them afterwards
+     * @param command the encoded command; not copied, so do not modify it afterwards
      * @param options the timeout, command id and idempotency key
      * @return a future that completes with the result, or exceptionally with a {@link MusterException}
      */
@@ -56,7 +56,7 @@ public interface Group {
      * Submits an encoded command and waits for its result. Unlike {@link #submit}, this method waits until the deadline
      * for capacity on an overloaded node.
      *
-     * @param command the bytes for the group's handler; not copied, so do not modify them afterwards
+     * @param command the encoded command; not copied, so do not modify it afterwards
      * @param options the timeout, command id and idempotency key
      * @return the result
      * @throws MusterException if the command could not be applied, or its outcome is not known
@@ -220,7 +220,8 @@ public interface Group {
     CompletableFuture<Long> whenApplied(long index, Duration timeout);
 
     /**
-     * Subscribes to the notices that this group's commands {@linkplain ApplyContext#publish publish} on this node.
+     * Subscribes to notices: the objects that this group's commands {@linkplain ApplyContext#publish publish} while
+     * they are applied on this node.
      *
      * @param subscriber receives a {@link Subscriber#reset} first, then the notices of later entries
      * @return a handle that ends the subscription when closed; a call of the subscriber in progress is not awaited

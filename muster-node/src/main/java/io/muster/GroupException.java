@@ -13,7 +13,7 @@ public class GroupException extends MusterException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Why the operation failed. */
+    /** The reasons why an operation on a Raft group can fail. */
     public enum Reason {
         /** The group was deleted, was never created, or is not yet known to this node. */
         GONE(false),
@@ -24,8 +24,8 @@ public class GroupException extends MusterException {
         /** The limit {@code muster.limits.groups} is reached. Delete a group or raise the limit. */
         TOO_MANY(false),
         /**
-         * The group exists but does not run on this node: this build lacks its kind or could not create its state
-         * machine, or the group is a shard that is placed on other nodes.
+         * The group exists but does not run on this node. Its type of state machine is not registered here or could not
+         * be instantiated, or the group is a shard whose replicas are on other nodes.
          */
         NOT_HERE(true),
         /** The operation started but did not finish in time. It will finish; repeat the call to wait for it. */

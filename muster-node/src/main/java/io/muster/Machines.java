@@ -20,10 +20,12 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
     private static final String RESERVED = "muster-groups";
 
     /**
-     * Validates the state machines and creates their handlers.
+     * Validates the application's state machines, and wraps each in a {@code CommandHandler} that applies encoded
+     * commands to it.
      *
-     * @param groups a state machine or a handler for each name
-     * @param kinds the factory of each kind of group; each is called once to validate its state machine
+     * @param groups the {@code StateMachine} or {@code CommandHandler} of each Raft group, by group name
+     * @param kinds the state machine factories for groups created at run time, by type name; each is called once here
+     *     for validation
      * @throws DeploymentRejectedException with a list of all problems
      */
     static Machines of(Map<String, Object> groups, Map<String, Supplier<? extends StateMachine<?, ?>>> kinds) {
@@ -45,8 +47,8 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
     }
 
     /**
-     * Returns the command handlers by group name: first the application's, then those of the given services. If the
-     * application has no group, an empty default group comes first.
+     * Returns the state machines of the application followed by those of the given built-in services, by Raft group
+     * name. If the application has no group, a stateless default group comes first.
      */
     Map<String, CommandHandler> with(Map<String, CommandHandler> services) {
         Map<String, CommandHandler> all = new LinkedHashMap<>(groups);

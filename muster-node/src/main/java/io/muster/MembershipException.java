@@ -10,7 +10,7 @@ public class MembershipException extends MusterException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Why the request failed. */
+    /** The reasons why a membership change or leadership transfer can fail. */
     public enum Reason {
         /** Another change is in progress, or a new leader does not yet know whether one is. Retry soon. */
         PENDING,
@@ -30,7 +30,7 @@ public class MembershipException extends MusterException {
     private final Reason reason;
 
     /**
-     * Creates an exception for a failed request.
+     * Creates an exception for a failed membership change or leadership transfer.
      *
      * @param reason why the request failed
      * @param text a description of the failure

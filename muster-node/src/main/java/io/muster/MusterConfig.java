@@ -272,8 +272,8 @@ public record MusterConfig(
     /**
      * The membership actions that a node takes automatically.
      *
-     * @param readmit whether, as leader, it readmits members that have lost their data
-     * @param repair whether it replaces its own damaged data from its peers
+     * @param readmit whether this node, as leader, lets members that have lost their data rejoin the cluster
+     * @param repair whether this node replaces its damaged data with a copy from its peers
      * @param deadAfter how long a member may be silent before this node, as leader, removes it; zero for never
      * @param minVoters the minimum number of voters kept by such removals
      */
@@ -371,7 +371,10 @@ public record MusterConfig(
      */
     public record Storage(
             @Nullable Path dataDirectory, Fsync fsync, long segmentSize, int lowWatermark, List<String> retired) {
-        /** Creates an instance with an unmodifiable copy of {@code retired}. */
+        /**
+         * Creates the storage settings with an unmodifiable copy of {@code retired}, the names of permanently removed
+         * Raft groups.
+         */
         public Storage {
             retired = List.copyOf(retired);
         }
@@ -462,7 +465,8 @@ public record MusterConfig(
      *
      * @param readiness the readiness criteria
      * @param maxLag how long the applied state may lag behind the leader's commit index
-     * @param stuckAfter how long the event loop, log or applier may make no progress before liveness fails
+     * @param stuckAfter how long the event loop, the log or the state machine may make no progress before the liveness
+     *     probe fails
      */
     public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {}
 
@@ -480,7 +484,9 @@ public record MusterConfig(
     public enum Divergence {
         /** The diverged replica becomes unready, serves no reads and reinstalls the majority's snapshot. */
         REPAIR,
-        /** The diverged replica only reports the difference. */
+        /**
+         * A replica whose state differs from the majority's only reports the difference, and does not repair itself.
+         */
         REPORT
     }
 }

@@ -68,7 +68,7 @@ public class MusterException extends RuntimeException {
     }
 
     /**
-     * Returns the id of the logical call.
+     * Returns the id of the failed write's command, which is the same for all its retries.
      *
      * @return the id; empty for reads, startup failures and calls rejected before they had an id
      */

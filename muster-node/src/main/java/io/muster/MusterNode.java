@@ -73,7 +73,7 @@ public final class MusterNode implements AutoCloseable {
      * Starts a node from an existing configuration.
      *
      * @param config the validated configuration
-     * @param groups the handler of each group, by name; empty for leader election only
+     * @param groups the state machine of each Raft group, by group name; empty for leader election only
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
      * @param storage the storage of the node
      * @return the running node
@@ -88,7 +88,7 @@ public final class MusterNode implements AutoCloseable {
      * Starts a node from an existing configuration, with the application's authenticators and discovery.
      *
      * @param config the validated configuration; a discovery needs {@code muster.discovery.custom=true} in it
-     * @param groups the handler of each group, by name; empty for leader election only
+     * @param groups the state machine of each Raft group, by group name; empty for leader election only
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
      * @param storage the storage of the node
      * @param peers the authenticators and the discovery
@@ -146,8 +146,8 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
-     * {@return the names of this node's groups: the static groups in registration order, then those created at run
-     * time}
+     * {@return the names of this node's groups} Those declared at startup come first, in registration order, followed
+     * by those created at run time.
      */
     public List<String> groups() {
         return running.groups();
@@ -165,7 +165,7 @@ public final class MusterNode implements AutoCloseable {
         return running.group(name);
     }
 
-    /** Returns the local status of the first group; see {@link #status(String)}. */
+    /** Returns the local status of this node's first registered Raft group; see {@link #status(String)}. */
     public ClusterStatus status() {
         return running.status(firstGroup());
     }
@@ -224,13 +224,13 @@ public final class MusterNode implements AutoCloseable {
         return running.leadingTerm(group);
     }
 
-    /** {@return the id of the first group's leader, or empty if this node knows none} */
+    /** {@return the id of the leader of this node's first registered Raft group, or empty if no leader is known} */
     public Optional<String> leader() {
         return Optional.ofNullable(glance(firstGroup()).leaderId());
     }
 
     /**
-     * Waits until this node knows a leader of the first group.
+     * Waits until this node knows the leader of its first registered Raft group.
      *
      * @param timeout the maximum time to wait
      * @return id of the leader
@@ -477,7 +477,7 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds a static group with a typed state machine.
+         * Adds a Raft group that exists from startup. Its state machine takes commands as Java objects.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}, the same on all nodes
          * @param machine this node's instance of the state machine
@@ -489,7 +489,7 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds a static group with a byte-level command handler.
+         * Adds a Raft group that exists from startup. Its state machine, {@code handler}, takes commands as bytes.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}, the same on all nodes
          * @param handler this node's instance of the handler
@@ -504,7 +504,7 @@ public final class MusterNode implements AutoCloseable {
          * Adds the Raft groups of Muster's built-in services, such as locks. They are registered after the
          * application's groups.
          *
-         * @param handlers creates the handler of each group from the validated configuration
+         * @param handlers creates the state machine of each group from the validated configuration
          * @return this builder
          */
         public Builder serviceGroups(Function<MusterConfig, Map<String, CommandHandler>> handlers) {
@@ -513,8 +513,8 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Registers a kind of group that {@link Administration#createGroup} can create. Register the same kinds on all
-         * nodes: a node that lacks a kind does not run its groups.
+         * Registers a named state machine factory, which {@link Administration#createGroup} uses for new Raft groups.
+         * Register the same factories on all nodes: a node does not run a group whose factory it lacks.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}
          * @param machine creates the state machine of each group, on a thread of the node; also called once at startup

@@ -10,7 +10,7 @@ public class RequestException extends MusterException {
     /** The error code of this exception. */
     public static final String CODE = "MUSTER-0710";
 
-    /** The cause of the failure. */
+    /** The reasons why a request to a node can fail. */
     public enum Reason {
         /**
          * The target node is unknown or not connected, the connection's send buffer is full, or the local node is not

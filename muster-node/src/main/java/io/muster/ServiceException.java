@@ -30,10 +30,10 @@ public class ServiceException extends MusterException {
     }
 
     /**
-     * Creates an exception.
+     * Creates an exception for a failed call to a built-in service, such as locks or schedules.
      *
      * @param code the error code, such as {@code MUSTER-0801}
-     * @param reason the kind of the refusal
+     * @param reason why the call failed
      * @param text what happened, where, and what to do
      */
     public ServiceException(String code, Reason reason, String text) {
@@ -46,7 +46,7 @@ public class ServiceException extends MusterException {
         this.reason = reason;
     }
 
-    /** {@return the kind of the refusal} */
+    /** {@return the reason why the service refused the call} */
     public Reason reason() {
         return reason;
     }

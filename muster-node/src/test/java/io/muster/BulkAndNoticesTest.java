@@ -175,7 +175,7 @@ class BulkAndNoticesTest {
     }
 
     @Test
-    void blockedApplicationStateMachinesDoNotDelayWritesToAServiceGroup() throws Exception {
+    void blockedApplicationStateMachinesDoNotDelayWritesToABuiltInService() throws Exception {
         CompletableFuture<byte[]> release = new CompletableFuture<>();
         BlockingQueue<String> blocked = new LinkedBlockingQueue<>();
         MusterNode.Builder builder = builder().group("muster-locks", new Sum());

@@ -39,7 +39,8 @@ public final class Applied {
         }
 
         /**
-         * Returns the code of this kind. It is stored in snapshots and hashed into digests, so it must never change.
+         * Returns the number that represents this outcome of applying an entry. It is stored in snapshots and included
+         * in state hashes, so it must never change.
          */
         int code() {
             return code;
@@ -81,12 +82,12 @@ public final class Applied {
         return new Applied(index, term, kind, stored.result(), stored.index());
     }
 
-    /** Returns the index of the entry. */
+    /** Returns the index of the applied log entry. */
     public long index() {
         return index;
     }
 
-    /** Returns the term of the entry. */
+    /** Returns the Raft term of the applied log entry. */
     public long term() {
         return term;
     }
@@ -101,7 +102,10 @@ public final class Applied {
         return result;
     }
 
-    /** Returns the index at which the command took effect, which is an earlier one for a duplicate. */
+    /**
+     * Returns the log index at which the command took effect. For a retried command, this is the index of the entry
+     * that first applied it.
+     */
     public long firstIndex() {
         return firstIndex;
     }

@@ -12,8 +12,8 @@ package io.muster.apply;
  */
 public record ApplyLimits(int sessions, int sequences, long sessionBytes, long resultBytes, long keyBytes) {
     /**
-     * The limits of a node: 100,000 sessions, 65,536 results or 32 MiB per session, 128 MiB for all results, and 256
-     * MiB for idempotency keys.
+     * The limits on the data kept to detect retried commands. They allow 100,000 client sessions, 65,536 cached results
+     * or 32 MiB per session, 128 MiB for all results, and 256 MiB for idempotency keys.
      */
     public static final ApplyLimits DEFAULT = new ApplyLimits(100_000, 65_536, 32L << 20, 128L << 20, 256L << 20);
 

@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * records.
  */
 public final class Envelope {
-    /** The most bytes that an envelope adds to a command. */
+    /**
+     * The maximum size in bytes of the metadata, such as the command id and idempotency key, that is logged with a
+     * command.
+     */
     public static final int OVERHEAD_MAX = 34 + 8 + 4 + 1 + WriteOptions.KEY_BYTES_MAX;
 
     private static final int TIME = 0;
@@ -62,10 +65,10 @@ public final class Envelope {
     private Envelope() {}
 
     /**
-     * An idempotency key as stored in an entry.
+     * An idempotency key with its retention limits, as stored in a log entry.
      *
      * @param value the caller's key, 1 to 255 bytes in UTF-8
-     * @param windowMillis how long its result is kept, in log time
+     * @param windowMillis how long the command's result is kept, measured by the timestamps of log entries
      * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
@@ -112,7 +115,8 @@ public final class Envelope {
     record Open(long millis, long session, long timeoutMillis, long chosenAt) {}
 
     /**
-     * Wraps a copy of a command in an envelope that has no timestamp yet.
+     * Creates the payload of a COMMAND log entry: a header followed by a copy of the command. The leader fills in the
+     * header's timestamp later.
      *
      * @param ackBelow the client has received the results of all lower sequence numbers, so replicas may discard them;
      *     0 if unknown. It is capped at the command's own sequence number
@@ -191,8 +195,10 @@ public final class Envelope {
     }
 
     /**
-     * Returns a copy of a COMMAND envelope with a new command id and {@code ackBelow}, and no timestamp. The caller
-     * must be certain that the command was not applied under its old id, or it could be applied twice.
+     * Copies the payload of a COMMAND log entry, giving it a new command id and clearing its timestamp. {@code
+     * ackBelow} is the sequence number below which the client has received all results.
+     *
+     * <p>The command must not have been applied under its old id, or it could be applied twice.
      */
     public static byte[] rebound(byte[] envelope, CommandId id, long ackBelow) {
         byte[] copy = envelope.clone();
@@ -205,8 +211,8 @@ public final class Envelope {
     }
 
     /**
-     * Validates an untrusted COMMAND or SESSION envelope before it is proposed. An unreadable entry would halt every
-     * replica once it is committed.
+     * Validates the untrusted payload of a COMMAND or SESSION log entry before it is proposed. An unreadable entry
+     * would halt every replica once it is committed.
      *
      * @throws MalformedEnvelopeException if {@link ReplicatedState} could not apply the envelope
      */
@@ -230,7 +236,7 @@ public final class Envelope {
     }
 
     /**
-     * Returns the command id in the payload of a COMMAND entry.
+     * Returns the command id stored in the payload of a COMMAND log entry.
      *
      * @throws MalformedEnvelopeException if the envelope is invalid
      */
@@ -240,18 +246,22 @@ public final class Envelope {
         return id(in);
     }
 
-    /** Sets the bulk flag in a COMMAND envelope whose content was encoded by {@link BulkFormat#pack}. */
+    /** Flags the payload of a COMMAND log entry as holding several commands, encoded by {@link BulkFormat#pack}. */
     public static void markBulk(byte[] envelope) {
         envelope[FLAGS] |= BULK;
     }
 
-    /** Returns whether a COMMAND envelope has the bulk flag; false if it is too short to have flags. */
+    /**
+     * Returns whether the payload of a COMMAND log entry is flagged as holding several commands. Returns false if the
+     * payload is too short to have flags.
+     */
     public static boolean isBulk(ByteBuffer envelope) {
         return envelope.limit() > FLAGS && (envelope.get(FLAGS) & BULK) != 0;
     }
 
     /**
-     * Returns the single command in a COMMAND envelope, or all commands of a bulk write.
+     * Returns the encoded commands in the payload of a COMMAND log entry: one for an ordinary write, or all those of a
+     * bulk write.
      *
      * @throws MalformedEnvelopeException if the envelope is invalid
      */

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  * <p>The window starts at the first application. An expired key is treated as unused.
  */
 final class IdempotencyKeys {
-    /** The estimated bytes of one key, besides its text, its hash and its result. */
+    /**
+     * The estimated memory overhead of one stored idempotency key, in bytes. It excludes the key's text, the command's
+     * hash and the command's result.
+     */
     private static final int OVERHEAD = 160;
 
     /** An idempotency key with its expiry time, and the hash and result of the command that first used the key. */
@@ -29,7 +32,9 @@ final class IdempotencyKeys {
         }
     }
 
-    /** The result of looking up a key. */
+    /**
+     * The result of looking up an idempotency key: unused, used with the same command, or used with a different one.
+     */
     sealed interface Known {
         /** The lookup result for an idempotency key that was never used or has expired. */
         record Unused() implements Known {}

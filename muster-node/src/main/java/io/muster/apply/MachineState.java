@@ -91,7 +91,10 @@ sealed interface MachineState {
         }
     }
 
-    /** The strategy for a state machine that cannot be saved; saving and loading throw. */
+    /**
+     * The implementation for a state machine that does not support snapshots. Saving and loading throw with {@code
+     * reason} as the message.
+     */
     record None(String reason) implements MachineState {
         @Override
         public void save(OutputStream out) {
@@ -109,7 +112,7 @@ sealed interface MachineState {
         }
     }
 
-    /** The strategy that saves and restores the fields of the state machine by reflection. */
+    /** Saves a state machine to snapshots, and restores it, by accessing its fields through reflection. */
     record ByFields(LiveState state, ObjectState fields, Object machine) implements MachineState {
         @Override
         public long digest() {
@@ -141,7 +144,9 @@ sealed interface MachineState {
         }
     }
 
-    /** The strategy that calls the state machine's own {@code save} and {@code load} methods. */
+    /**
+     * Saves a state machine to snapshots, and restores it, by calling its own {@code save} and {@code load} methods.
+     */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
         /**
          * Returns the snapshot strategy that uses the state machine's own {@code save} and {@code load} methods, after

@@ -77,10 +77,11 @@ public final class ReplicatedState {
     }
 
     /**
-     * Restores a state from a snapshot of any replica, replacing the content of the handler.
+     * Restores a group's state from a snapshot of any replica. The application's state is loaded into the state machine
+     * {@code handler}, replacing its content.
      *
      * @param in the output of {@link #save} or {@link #freeze}; it is read to its end
-     * @throws UnreadableStateException if the bytes are not such a state; the handler is then unusable
+     * @throws UnreadableStateException if the bytes are not a valid snapshot; {@code handler} is then unusable
      * @throws IOException if reading from the stream fails
      */
     public static ReplicatedState load(String group, CommandHandler handler, ApplyLimits limits, InputStream in)
@@ -118,7 +119,7 @@ public final class ReplicatedState {
      *
      * @param out the destination, which is not closed
      * @throws IOException if writing to the stream fails
-     * @throws RuntimeException if the handler cannot encode its current state
+     * @throws RuntimeException if the application's state cannot be encoded
      */
     public void save(OutputStream out) throws IOException {
         writer(handler::save).write(out);
@@ -305,7 +306,10 @@ public final class ReplicatedState {
         return BulkFormat.pack(results);
     }
 
-    /** Returns whether a bulk write has been applied, which implies that every replica supports bulk writes. */
+    /**
+     * Returns whether a bulk write (one log entry with several commands) has been applied. If so, every replica must
+     * already support bulk writes.
+     */
     public boolean hasAppliedBulk() {
         return appliedBulk;
     }
@@ -363,7 +367,9 @@ public final class ReplicatedState {
         return ran ? resultHash : 0;
     }
 
-    /** Returns the name of the command that the last entry ran, or an empty string if it ran none. */
+    /**
+     * Returns the name of the command that the most recently applied log entry ran, or an empty string if it ran none.
+     */
     public String lastCommand() {
         return ran ? handler.lastCommand() : "";
     }

@@ -49,7 +49,9 @@ final class Sessions {
             this.results = results;
         }
 
-        /** Copies the session for a snapshot. The results are immutable and shared. */
+        /**
+         * Copies this client session for a snapshot. The cached command results are immutable, so the copy shares them.
+         */
         private Session copy() {
             Session copy = new Session(id, chosenAt, results.copy());
             copy.floor = floor;
@@ -159,7 +161,10 @@ final class Sessions {
         return now > Long.MAX_VALUE - millis ? Long.MAX_VALUE : now + millis;
     }
 
-    /** Discards the results below a sequence number, which the client has confirmed receiving. */
+    /**
+     * Discards a session's cached command results with sequence numbers less than {@code below}. The client has
+     * confirmed that it received them.
+     */
     void acknowledge(Session session, long below) {
         raiseFloor(session, below);
     }

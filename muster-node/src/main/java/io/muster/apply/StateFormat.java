@@ -65,7 +65,7 @@ final class StateFormat {
             }
         }
 
-        /** Writes the last section, which holds the application's state, and flushes the stream. */
+        /** Writes the application's state as the last section of the snapshot, and flushes the stream. */
         void handler(StateWriter content) throws IOException {
             section("handler", head -> {});
             OutputStream chunks = new BufferedOutputStream(new ChunksOut(out), CHUNK);
@@ -136,7 +136,7 @@ final class StateFormat {
             }
         }
 
-        /** Reads the last section, which holds the application's state, and checks that no bytes remain. */
+        /** Reads the application's state from the last section of the snapshot, and checks that no bytes remain. */
         void handler(Loader loader) throws IOException {
             section("handler", content -> {
                 ChunksIn chunks = new ChunksIn(content);

@@ -23,7 +23,7 @@ final class ConfigLists {
 
     private ConfigLists() {}
 
-    /** Returns whether a name is an element of a list key, such as {@code muster.peers[0]}. */
+    /** Returns whether a property name denotes one element of a list setting, such as {@code muster.peers[0]}. */
     static boolean isElement(String name) {
         return KEYS.stream().anyMatch(key -> element(key, name) != null);
     }

@@ -27,7 +27,8 @@ final class ConfigNames {
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
 
     /**
-     * The keys whose misspelling is an error, because ignoring one creates a separate cluster or misplaces the data.
+     * The configuration keys for which a misspelled name is an error. Ignoring such a setting would make the node form
+     * a separate cluster or use the wrong data directory.
      */
     private static final Set<ConfigKey<?>> CRITICAL = Set.of(
             ClusterKeys.PEERS,

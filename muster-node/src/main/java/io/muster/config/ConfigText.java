@@ -21,7 +21,7 @@ public final class ConfigText {
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,9})\\s*%?");
 
-    /** The maximum total length of a node's labels, which is below the limit of the handshake that carries them. */
+    /** The maximum number of characters in all labels of a node. The labels must fit into the connection handshake. */
     private static final int LABELS_CHARS_MAX = 512;
 
     static final int DEFAULT_PORT = 9993;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * value is replaced by its default and reading continues.
  */
 public final class ConfigValues {
-    /** The byte order mark, read as UTF-8 and as ISO 8859-1. It becomes part of the first key of a file. */
+    /**
+     * The UTF-8 byte order mark as it appears when decoded as UTF-8 and as ISO 8859-1. If a configuration file starts
+     * with the mark, the mark ends up in the name of the first key.
+     */
     private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
 
     private final Collection<String> names;

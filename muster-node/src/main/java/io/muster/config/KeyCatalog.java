@@ -55,8 +55,8 @@ public final class KeyCatalog {
     }
 
     /**
-     * Returns the keys for which {@code MusterConfig} has no dedicated record component. Their values are kept in its
-     * {@code beans} map.
+     * Returns the configuration keys that have no record component of their own in {@code MusterConfig}. Their values
+     * are kept by name in the map {@code MusterConfig.beans()}.
      */
     static List<ConfigKey<?>> withoutComponent() {
         return ALL.stream()

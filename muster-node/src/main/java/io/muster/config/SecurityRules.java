@@ -58,7 +58,7 @@ final class SecurityRules {
         checkTickets(values);
     }
 
-    /** Returns whether no TLS credentials are configured although TLS has not been switched off explicitly. */
+    /** Returns true if the configuration neither supplies TLS credentials nor explicitly turns TLS off. */
     static boolean undecided(ConfigValues values) {
         return !"off".equalsIgnoreCase(values.explicit(SecurityKeys.TLS_MODE))
                 && SOURCES.stream().allMatch(key -> values.explicit(key) == null);

@@ -5,7 +5,7 @@ package io.muster.duty;
  * never reads a clock; the time is passed in.
  */
 public interface Duty {
-    /** Returns the name of this duty's thread, such as {@code muster-loop}. */
+    /** Returns the name of the thread that runs this task, such as {@code muster-loop}. */
     String name();
 
     /**
@@ -25,13 +25,17 @@ public interface Duty {
     void idle(long nowNanos);
 
     /**
-     * Returns the nanoseconds for which the current iteration has made no progress, which distinguishes a long
-     * iteration from one that hangs. By default the whole iteration counts. Any thread may call this.
+     * Returns the nanoseconds since the running {@link #doWork} call last made progress. This tells a slow call from
+     * one that hangs. The default is {@code Long.MAX_VALUE}, which makes the call's whole duration count as stalled.
+     * Any thread may call this.
      */
     default long stalledNanos(long nowNanos) {
         return Long.MAX_VALUE;
     }
 
-    /** Releases the duty's resources. Called last, on the duty's own thread, even after a failure. Must not throw. */
+    /**
+     * Closes the resources of this recurring task after its last run, even if that run failed. Called on the task's own
+     * thread. Must not throw.
+     */
     default void close() {}
 }

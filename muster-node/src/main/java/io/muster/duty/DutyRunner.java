@@ -25,9 +25,9 @@ public final class DutyRunner implements Worker {
     private volatile long lastIterationStart = System.nanoTime();
 
     /**
-     * Creates the thread without starting it.
+     * Creates, but does not start, a thread that runs the task {@code duty} in a loop.
      *
-     * @param onFailure called once, on the duty's thread, if an iteration throws
+     * @param onFailure called once, on that thread, if the task throws
      */
     public DutyRunner(Duty duty, WakeSignal signal, Consumer<Throwable> onFailure) {
         this.duty = duty;

@@ -86,7 +86,7 @@ public final class GuardedCalls {
         running.computeIfPresent(subject, (unused, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Describes the failure of a call in one line. */
+    /** Returns a one-line description of the exception or timeout with which a call to application code failed. */
     public String describe(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

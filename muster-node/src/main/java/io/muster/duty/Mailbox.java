@@ -96,7 +96,7 @@ public final class Mailbox<T extends Mailbox.Item> {
         }
     }
 
-    /** Wakes the consumer for items that {@link #offerWithoutWaking} has added. */
+    /** Wakes the consumer thread if it is waiting. Call this after adding items with {@link #offerWithoutWaking}. */
     public void wakeIfWaiting() {
         signal.wakeIfWaiting();
     }

@@ -8,7 +8,8 @@ public final class Owner {
     private volatile @Nullable Thread thread;
 
     /**
-     * Creates an instance that has no owning thread until one calls {@link #claim}.
+     * Creates a guard that checks that only one thread uses some state. A thread becomes the owner by calling {@link
+     * #claim}.
      *
      * @param name the name of the guarded state in error messages, such as {@code loop}
      */

@@ -7,24 +7,23 @@ import java.util.concurrent.CompletableFuture;
  * simulation. Thread-safe.
  */
 public interface Worker {
-    /** Starts to run this worker's {@link Duty} in a loop. Must be called only once. */
+    /** Starts running this worker's task in a loop. Must be called only once. */
     void start();
 
     /**
-     * Asks the worker to stop after the current iteration of its {@link Duty}. May be called from within that
-     * iteration.
+     * Asks the worker to leave its loop once the current run of its task has finished. The task itself may call this.
      */
     void stop();
 
     /**
-     * Waits up to the given time for the worker to stop, and returns whether it has. Returns true at once if called by
-     * the duty itself, or if the worker was never started.
+     * Waits up to the given time for the worker to stop, and returns whether it has. Returns true at once if called
+     * from the worker's own task, or if the worker was never started.
      */
     boolean join(long nanos);
 
     /**
-     * Returns a future that completes once this worker has stopped and has closed its {@link Duty}, even if a failure
-     * stopped it.
+     * Returns a future that completes once this worker has stopped and has closed its task's resources, even if a
+     * failure stopped it.
      */
     CompletableFuture<?> ended();
 

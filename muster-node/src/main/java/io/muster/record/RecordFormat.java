@@ -27,7 +27,10 @@ public final class RecordFormat {
     public static final int HEADER = 32;
     /** The maximum payload size: 16 MiB. */
     public static final int PAYLOAD_MAX = 16 << 20;
-    /** The lowest type code of node-local records. Lower codes are replicated log entries. */
+    /**
+     * The lowest type code of log records that are not replicated, such as a node's term and vote. Lower codes denote
+     * replicated entries.
+     */
     public static final int LOCAL_TYPES = 0x40;
 
     private RecordFormat() {}

@@ -74,9 +74,11 @@ public interface CommandHandler {
     default void batchApplied(long first, long last, long term) {}
 
     /**
-     * Reports the last entry in this node's stored log. Called once, before any other call on the applier thread. An
-     * earlier process may have applied the entries up to that one. The values differ between replicas, so they must not
-     * affect state or results.
+     * Receives the position of the last entry in this node's stored log at startup. This is the first call on the
+     * thread that applies commands, and is made once.
+     *
+     * <p>The node may have applied the entries up to that position before it restarted. The position differs between
+     * replicas, so it must not affect state or results.
      *
      * @param lastIndex the index of the last stored entry, or 0
      * @param lastTerm its term, or 0
@@ -84,12 +86,12 @@ public interface CommandHandler {
     default void opened(long lastIndex, long lastTerm) {}
 
     /**
-     * Tells this handler whether a backup is waiting for a snapshot of this replica. Called on the applier thread,
-     * possibly with the same value as before.
+     * Tells this state machine whether a backup is waiting for a snapshot of this replica. Called on the thread that
+     * applies commands, possibly with the same value as before.
      *
-     * <p>A backup holds the state of all groups as of one instant, which is chosen after the first call with true. The
-     * snapshots are taken some time after that instant. While a backup is pending, a handler must therefore not discard
-     * data because of progress in another group: the backup may not include that progress.
+     * <p>A backup holds the state of all groups as of one instant, chosen after the first call with true. The snapshots
+     * are taken later. While a backup is pending, do not discard data because another group has made progress: the
+     * backup may not include that progress.
      *
      * @param pending false once the state has been frozen or saved, or the backup has given up
      */
@@ -162,10 +164,10 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns a fingerprint for each part of the state, such as a bean, to show which part has diverged. Called on the
-     * applier thread.
+     * Returns a hash of each part of the state, such as a bean, to show in which part replicas differ. Called on the
+     * thread that applies commands.
      *
-     * @return fingerprints by name of the part; empty if the handler has none
+     * @return the hashes by part name; empty if none are computed
      */
     default SortedMap<String, Long> digests() {
         return Collections.emptySortedMap();
@@ -182,8 +184,9 @@ public interface CommandHandler {
     }
 
     /**
-     * Writes the whole state on the applier thread; no command is applied meanwhile. Equal states should produce equal
-     * bytes. Any exception that does not come from {@code out} skips this snapshot and must leave the state intact.
+     * Writes the whole state to a snapshot. Runs on the thread that applies commands, so none is applied meanwhile.
+     * Equal states should produce equal bytes. Any exception that does not come from {@code out} skips this snapshot
+     * and must leave the state intact.
      *
      * @param out the destination, which accepts writes of any size and need not be closed
      * @throws IOException only if {@code out} throws it
@@ -259,10 +262,10 @@ public interface CommandHandler {
     }
 
     /**
-     * Returns the name of the command that {@link #apply} ran last, for the report of a divergence. Called after every
-     * command, so it must be cheap.
+     * Returns the name of the command that {@link #apply} ran last. The name is reported if the replicas' states are
+     * found to differ. Called after every command, so it must be cheap.
      *
-     * @return such as {@code Ledger.add(int)}; empty by default
+     * @return a name such as {@code Ledger.add(int)}; empty by default
      */
     default String lastCommand() {
         return "";

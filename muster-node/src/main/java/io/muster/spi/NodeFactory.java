@@ -39,7 +39,8 @@ public interface NodeFactory {
     }
 
     /**
-     * Wraps a typed state machine in a byte-level handler. A group with such a handler accepts typed writes.
+     * Adapts a state machine to the {@code CommandHandler} interface, which works with encoded commands and results. A
+     * group that uses the adapter accepts commands as Java objects.
      *
      * @param machine the state machine, whose class declares the command and result types
      * @return the handler
@@ -55,12 +56,13 @@ public interface NodeFactory {
     default void prepare(MusterConfig config) {}
 
     /**
-     * Opens the data directory, log and port and starts the threads, without waiting for a leader. Application code on
-     * the applier runs with the context class loader of the calling thread.
+     * Starts a node: opens its data directory, log and port and starts its threads, without waiting for a leader. State
+     * machines apply commands with the calling thread's context class loader.
      *
      * @param config the validated configuration
-     * @param groups handler of each group by name, at least one, in the order of the map
-     * @param kinds the handler factory for each kind of group created at run time; empty to disable such groups
+     * @param groups the state machine of each Raft group, by group name; at least one. The groups keep the map's order
+     * @param kinds the state machine factories for groups created at run time, by type name; empty to disable such
+     *     groups
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
      * @param storage the storage of the node
      * @return the node
@@ -78,13 +80,13 @@ public interface NodeFactory {
      * Starts a node with the application's authenticators and discovery.
      *
      * @param config the validated configuration
-     * @param groups handler of each group by name
-     * @param kinds the handler factory for each kind of group created at run time
+     * @param groups the state machine of each Raft group, by group name
+     * @param kinds the state machine factories for groups created at run time, by type name
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
      * @param storage the storage of the node
      * @param peers the authenticators and the discovery
      * @return the node
-     * @throws UnsupportedOperationException if there are extensions and this factory would ignore them
+     * @throws UnsupportedOperationException if {@code peers} is not empty and this factory does not support it
      */
     default RunningNode start(
             MusterConfig config,

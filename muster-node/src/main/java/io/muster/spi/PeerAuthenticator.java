@@ -45,12 +45,12 @@ public interface PeerAuthenticator {
      * A node to be authenticated, with the credentials that it has presented.
      *
      * @param nodeId its id, which TLS has proven if the nodes use certificates
-     * @param tickets copies of its tickets, by name
+     * @param tickets copies of its credentials, such as tokens, by name
      * @param claims the claims that the preceding authenticators have verified
      */
     record Peer(String nodeId, Map<String, byte[]> tickets, Map<String, List<String>> claims) {}
 
-    /** The decision of an authenticator. */
+    /** An authenticator's decision to accept or refuse a peer. */
     sealed interface Verdict {}
 
     /**

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerExtensions(
         List<PeerAuthenticator> authenticators, @Nullable PeerDiscovery discovery) {
-    /** The value with no authenticators and no custom discovery. */
+    /** The empty set of extensions: no peer authenticators and no custom peer discovery. */
     public static final PeerExtensions NONE = new PeerExtensions(List.of(), null);
 
     /**

@@ -40,7 +40,7 @@ public interface Tracer {
         return null;
     }
 
-    /** An operation in progress. */
+    /** A traced operation, which lasts until {@code end} is called. */
     interface Span {
         /** A span that records nothing. */
         Span NONE = error -> {};

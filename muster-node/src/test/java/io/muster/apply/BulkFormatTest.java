@@ -52,7 +52,7 @@ class BulkFormatTest {
     }
 
     @Test
-    void decodingANonBulkResultThrows() {
+    void decodingTheResultOfASingleWriteAsABulkResultThrows() {
         assertThrows(IllegalStateException.class, () -> BulkFormat.results(new CommandResult(3, new byte[] {1}), 2));
     }
 

@@ -40,7 +40,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void envelopesRoundTrip() {
+    void commandAndSessionEnvelopesDecodeToTheValuesThatWereEncoded() {
         Envelope.Key key = new Envelope.Key("x".repeat(255), Long.MAX_VALUE, Integer.MAX_VALUE);
         Payload payload = Envelope.stamp(Envelope.command(ID, 0x33, key, COMMAND), Long.MAX_VALUE);
         Envelope.Command read = Envelope.decodeCommand(payload);
@@ -59,7 +59,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void theAcknowledgedSequenceNumberIsCappedAtThatOfTheCommandItself() {
+    void aCommandCannotAcknowledgeResultsBeyondItsOwnSequenceNumber() {
         assertEquals(
                 0x33,
                 Envelope.decodeCommand(Payload.wrap(Envelope.command(ID, 1000, null, COMMAND)))

@@ -43,7 +43,7 @@ class ExactlyOnceTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     @Tag("MU70")
-    void randomHistoriesNeverApplyACommandTwiceOrChangeItsResult(long seed) {
+    void noCommandIsAppliedTwiceOrChangesItsResultUnderRandomRetries(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         ApplyLimits limits = new ApplyLimits(8, 16, 4000, 12_000, 4000);
         ReplicatedState state = new ReplicatedState(

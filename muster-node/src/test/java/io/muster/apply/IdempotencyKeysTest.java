@@ -44,7 +44,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aRetryOfAConflictingCommandIsStillRejectedAfterItsKeyExpires() {
+    void aCommandRejectedForReusingAKeyIsRejectedOnRetryEvenAfterTheKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         journal.write(8, 1, 0, key("pay-9"), "pay 6");
         journal.now += 25 * 60 * MINUTE;
@@ -58,7 +58,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    void aRetryOfADuplicateCommandIsStillNotAppliedAfterItsKeyExpires() {
+    void aCommandSkippedAsADuplicateIsSkippedOnRetryEvenAfterItsKeyExpires() {
         journal.write(7, 1, 0, key("pay-9"), "pay");
         journal.write(8, 1, 0, key("pay-9"), "pay");
         journal.now += 25 * 60 * MINUTE;

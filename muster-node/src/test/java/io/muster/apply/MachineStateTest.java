@@ -61,7 +61,7 @@ class MachineStateTest {
     }
 
     @Test
-    void fieldsAreSavedAndRestoredAutomatically() throws IOException {
+    void theFieldsOfAStateMachineAreSavedAndRestoredAutomatically() throws IOException {
         Fields fields = new Fields();
         TypedStateMachine machine = TypedStateMachine.of(fields);
         assertNull(machine.unsavable());

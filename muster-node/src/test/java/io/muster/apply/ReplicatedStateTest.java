@@ -34,7 +34,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void aSkippedOrRepeatedIndexViolatesAnInvariant() {
+    void applyingAnEntryOutOfOrderThrowsAnInvariantViolation() {
         Journal journal = new Journal();
         journal.append(EntryKind.NOOP, Payload.EMPTY);
         for (long index : new long[] {1, 3}) {
@@ -46,7 +46,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void aHandlerFailureHaltsTheReplicaWithoutSkippingTheEntry() {
+    void aStateMachineFailureHaltsTheReplicaWithoutSkippingTheEntry() {
         for (Throwable thrown :
                 new Throwable[] {new OutOfMemoryError("planted"), new IllegalStateException("planted")}) {
             Journal journal = new Journal();

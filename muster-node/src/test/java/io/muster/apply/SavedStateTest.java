@@ -126,7 +126,7 @@ class SavedStateTest {
 
     @Test
     @Tag("MU69")
-    void aCommandThatWasAppliedBeforeTheSnapshotIsNotAppliedAgain() throws IOException {
+    void aRetriedCommandIsStillRecognizedAsADuplicateAfterLoadingASnapshot() throws IOException {
         Journal journal = new Journal();
         journal.open(7);
         String answer = Journal.text(journal.write(7, 1, "pay"));

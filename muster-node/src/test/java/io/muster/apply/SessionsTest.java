@@ -211,7 +211,7 @@ class SessionsTest {
     }
 
     @Test
-    void aClientWhoseSessionWasRefusedAsTooOldCanOpenANewSession() {
+    void aClientCanOpenANewSessionAfterItsOutdatedOpenRequestWasRefused() {
         Journal small = new Journal(new ApplyLimits(1, 10, 1 << 20, 1 << 20, 1 << 20));
         small.open(1);
         small.open(2);

@@ -41,7 +41,7 @@ class ConfigNamesTest {
     /** Without its peers each node would be a cluster of its own. */
     @ParameterizedTest
     @CsvSource({"MUSTER_PEER, MUSTER_PEERS", "MUSTER_ELECTON_TIMEOUT, MUSTER_ELECTION_TIMEOUT"})
-    void aMisspelledVariableIsReportedAndUnrelatedVariablesAreNot(String wrong, String right) {
+    void aMisspelledEnvironmentVariableIsReportedAndUnrelatedOnesAreNot(String wrong, String right) {
         MusterConfig.Problem problem = only(read(
                 wrong,
                 "x",

@@ -138,7 +138,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void inlineListOverridesIndexedElementsWithAWarning() {
+    void aCommaSeparatedListOverridesIndexedPropertiesAndCausesAWarning() {
         MusterConfig.Reading reading = read(PEERS, THREE, PEERS + "[0]", "n1=other");
         assertEquals(read(PEERS, THREE).orThrow(), reading.orThrow());
         assertSays(reading.warnings(), "overrides");
@@ -265,7 +265,7 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void newNodeUnknownToTheRunningClusterIsAdvisedToSetBootstrapJoin() {
+    void aNodeUnknownToTheRunningClusterAdvisesTheOperatorToEnableJoining() {
         try (Cluster cluster = Cluster.of(directory, 2).initialVoters(1)) {
             cluster.start(0);
             String peers = "n1=" + cluster.address(0) + ",n2=" + cluster.address(1);

@@ -257,7 +257,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void perMethodBeanSettingsAreKeptAndAnUnknownSettingIsReported() {
+    void aBeanMethodAcceptsConsistencyAndTimeoutSettingsButNoUnknownSetting() {
         MusterConfig.Reading reading =
                 read("muster.bean.Stock.level.consistency", "LOCAL", "muster.bean.Stock.reserve.timeout", "5s");
         assertEquals(
@@ -268,7 +268,7 @@ class MusterConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp://10.0.0.1:9993", "udp://10.0.0.1:53"})
-    void portSetByAKubernetesServiceLinkGivesAnErrorThatNamesEnableServiceLinks(String value) {
+    void theErrorForAPortVariableInjectedByKubernetesNamesTheOptionThatPreventsIt(String value) {
         MusterConfig.Problem problem = only(read("muster.node.port", value));
         assertEquals("MUSTER-1511", problem.code());
         assertTrue(problem.text().contains("enableServiceLinks"), problem.text());
@@ -314,7 +314,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void discoveryUsesEitherDnsOrAFile() {
+    void configuringBothDnsAndFileDiscoveryIsAnError() {
         MusterConfig.Problem both = only(read(
                 "muster.discovery.dns",
                 "x",
@@ -342,7 +342,7 @@ class MusterConfigTest {
     }
 
     @Test
-    void theAdvertisedAddressDefaultsToTheOwnEntryInThePeerList() {
+    void aNodeAdvertisesItsAddressFromThePeerListByDefault() {
         MusterConfig listed =
                 read("muster.peers", THREE, "muster.node.id", "n2").orThrow();
         assertEquals("h2:9993", listed.node().advertise());

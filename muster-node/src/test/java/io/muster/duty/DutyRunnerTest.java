@@ -80,7 +80,7 @@ class DutyRunnerTest {
 
     /** Waiting for a lock inside the iteration would consume the wake-up. */
     @Test
-    void aRunnerStoppedDuringAnIterationExitsWithoutWaitingForMoreWork() {
+    void aRunnerStoppedWhileItIsWorkingExitsWithoutWaitingForMoreWork() {
         duty.mailbox.offer(new Task(runner::stop));
         runner.start();
         assertTrue(runner.join(LONG));
@@ -100,7 +100,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void theRunnerReportsHowLongItsCurrentIterationHasBeenStuck() throws Exception {
+    void theRunnerReportsHowLongItsTaskHasRunWithoutProgress() throws Exception {
         runner.start();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch leave = new CountDownLatch(1);
@@ -133,7 +133,7 @@ class DutyRunnerTest {
     }
 
     @Test
-    void confinementCheckThrowsOnAnotherThread() throws Exception {
+    void theOwnershipCheckThrowsOnAThreadOtherThanTheOwner() throws Exception {
         Owner owner = new Owner("loop");
         owner.check();
         owner.claim();

@@ -49,7 +49,7 @@ class WakeSignalRaceTest {
     }
 
     @Test
-    void raceHarnessCatchesAPlantedBugThatChecksTheQueueBeforeAnnouncingSleep() {
+    void raceHarnessCatchesAPlantedBugThatMissesAnItemAddedJustBeforeTheConsumerSleeps() {
         Race.over(Scene::new)
                 .with(Scene::restTooSoon)
                 .with(scene -> scene.mailbox.offer(new Letter()))

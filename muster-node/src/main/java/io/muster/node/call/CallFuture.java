@@ -61,17 +61,19 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         this.system = SystemThreads.callerIsSystem(environment);
     }
 
-    /** Sets the result unless an outcome is already set, and returns whether it did. */
+    /** Records the call's result and returns true. Returns false if a result or exception was already recorded. */
     public boolean settle(@Nullable T value) {
         return settle(new Settled(value, null));
     }
 
-    /** Sets the failure unless an outcome is already set, and returns whether it did. */
+    /** Records the call's exception and returns true. Returns false if a result or exception was already recorded. */
     public boolean settleFailure(Throwable failure) {
         return settle(new Settled(null, failure));
     }
 
-    /** Returns whether the outcome is set, even if the future is not complete yet. */
+    /**
+     * Returns whether the call's result or exception has been recorded. The future itself may be completed only later.
+     */
     public boolean settled() {
         return state instanceof CallFuture<?>.Settled;
     }

@@ -41,8 +41,8 @@ public final class LockedSection {
     }
 
     /**
-     * Undoes one {@link #enter}. Leaving the outermost section sends, in order, the asynchronous calls that the user
-     * code made inside it.
+     * Marks the end of the state machine code that began with {@link #enter}. Asynchronous calls made by that code were
+     * held back; the outermost {@code leave} sends them in order.
      */
     public void leave() {
         if (--depth == 0) {

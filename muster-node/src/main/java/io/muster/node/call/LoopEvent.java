@@ -14,7 +14,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         this.group = group;
     }
 
-    /** Reports that the group's log writes up to a sequence number are durable. */
+    /** Tells the event loop that a group's writes to the log are durable, up to the write numbered {@code sequence}. */
     public static final class Persisted extends LoopEvent {
         public final long sequence;
 
@@ -24,7 +24,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** Delivers entries that were read from the log. */
+    /** Hands the event loop entries that were read from the stored log. */
     public static final class Fetched extends LoopEvent {
         public final long reader;
         public final List<Entry> entries;
@@ -83,7 +83,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** Asks the event loop to send a message of the divergence detector to a peer. */
+    /** Asks the event loop to send a peer a message that is used to check whether the replicas' states differ. */
     public static final class ToPeer extends LoopEvent {
         public final long peer;
         public final Payload payload;

@@ -34,7 +34,9 @@ public final class NodeSession {
      * The life-cycle states of a deduplication session, which must be opened through the log before writes can use it.
      */
     public enum State {
-        /** The session is not registered on the replicas yet. */
+        /**
+         * The session, which lets replicas detect this node's retried writes, has not been registered with them yet.
+         */
         NEW,
         /** The command that opens this node's deduplication session has been submitted, but has not completed yet. */
         OPENING,

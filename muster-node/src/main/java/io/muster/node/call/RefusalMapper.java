@@ -71,7 +71,10 @@ public final class RefusalMapper {
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
     }
 
-    /** Returns the text that reports a refusal to the node that forwarded the call. */
+    /**
+     * Returns the text that the leader sends back when it refuses a forwarded call: the exception's message, or its
+     * error code if it has no message.
+     */
     public static String text(MusterException refusal) {
         return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
     }

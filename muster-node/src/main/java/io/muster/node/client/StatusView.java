@@ -65,7 +65,7 @@ public final class StatusView {
         return fresh && node.phase() != Phase.HALTED && node.phase() != Phase.STOPPED ? seen.leadingTerm() : 0;
     }
 
-    /** Returns the time since the leader of this term was last known to have a quorum. */
+    /** Returns the nanoseconds since the leader of the current term was last known to be in contact with a quorum. */
     private long contactNanos(Status status, long now) {
         return age(status.quorumContact(), now);
     }

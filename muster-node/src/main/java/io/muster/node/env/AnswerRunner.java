@@ -15,7 +15,7 @@ public final class AnswerRunner {
     /** The name of the threads that complete the futures of asynchronous calls, and so run the callers' callbacks. */
     public static final String THREAD = "muster-answer";
 
-    /** The instance that all nodes in this process share. */
+    /** The runner that all nodes in this process share for completing their callers' futures. */
     public static final AnswerRunner PROCESS = new AnswerRunner(task -> ShortTasks.PROCESS.run(THREAD, task));
 
     private final Executor threads;

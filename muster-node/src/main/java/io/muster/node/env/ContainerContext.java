@@ -22,9 +22,8 @@ public final class ContainerContext {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     /**
-     * The Jakarta Concurrency properties that tell the application server not to start a transaction for a task. By
-     * default, Open Liberty starts a local transaction. That transaction keeps every connection that the task closes
-     * until the task ends.
+     * The Jakarta Concurrency properties that tell the application server not to start a transaction for a task. Open
+     * Liberty would otherwise start one, and would hold even closed connections until the task ends.
      */
     private static final Map<String, String> PROPERTIES =
             Map.of("jakarta.enterprise.concurrent.TRANSACTION", "USE_TRANSACTION_OF_EXECUTION_THREAD");

@@ -123,7 +123,9 @@ public interface NodeEnvironment {
         }
     }
 
-    /** Hands the completion of a caller's future to another thread. Several such tasks may run on the same thread. */
+    /**
+     * Runs {@code task}, which completes a caller's future, on another thread. Several such tasks may share a thread.
+     */
     default void answer(Runnable task) {
         run(AnswerRunner.THREAD, task);
     }
@@ -165,8 +167,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Creates the worker that runs the iterations of a {@link Duty}, by default on a dedicated thread. The worker is
-     * not started.
+     * Creates, but does not start, a worker that runs a recurring task ({@code duty}) in a loop. By default the worker
+     * has its own thread.
      *
      * @param onFailure called once, before {@link Duty#close}, if an iteration throws
      */

@@ -107,7 +107,9 @@ public final class NodeMetrics {
         entries.add(count);
     }
 
-    /** Counts a durable local snapshot. */
+    /**
+     * Counts a snapshot that this node has taken and stored durably, and adds its size to the total of snapshot bytes.
+     */
     public void snapshotTaken(long bytes) {
         snapshots.increment();
         snapshotBytes.add(bytes);

@@ -154,7 +154,7 @@ public final class NodeTelemetry implements Telemetry {
     }
 
     /**
-     * Starts a span of a write. Sampling depends on the id alone, so all nodes trace the same writes.
+     * Starts a tracing span for a write. Sampling depends only on the command id, so all nodes trace the same writes.
      *
      * @param index the log index, or 0 if there is none yet
      * @return null if the write is not traced
@@ -198,7 +198,7 @@ public final class NodeTelemetry implements Telemetry {
         LOG.log(level, "a gauge or telemetry exporter has failed; further failures are logged at DEBUG", failure);
     }
 
-    /** Wraps the exporter's tracer, and logs its exceptions instead of propagating them. */
+    /** Wraps the monitoring library's tracer, and logs its exceptions instead of propagating them. */
     private final class GuardedTracer implements Tracer {
         @Override
         public Span start(String trace, String name, Map<String, String> attributes) {
@@ -217,7 +217,7 @@ public final class NodeTelemetry implements Telemetry {
         }
     }
 
-    /** Wraps an exporter's span, and logs its exceptions instead of propagating them. */
+    /** Wraps a span of the monitoring library, and logs its exceptions instead of propagating them. */
     private final class GuardedSpan implements Tracer.Span {
         private final Tracer.Span span;
 

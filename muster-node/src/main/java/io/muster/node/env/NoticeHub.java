@@ -86,8 +86,8 @@ public final class NoticeHub {
     }
 
     /**
-     * Queues for the subscribers the notifications that the state machine published while applying a batch of entries.
-     * Only the applier thread calls this.
+     * Queues notifications for delivery to the subscribers. The thread that applies commands is the only caller, and
+     * passes what the state machine published during a batch of entries.
      *
      * @param index the last applied index
      * @param notices the notifications published since the previous call; the list is copied
@@ -108,8 +108,8 @@ public final class NoticeHub {
     }
 
     /**
-     * Returns whether a subscriber has asked, since the last call, that the leader send its commit index to the
-     * followers at once. Only the applier thread calls this.
+     * Returns whether a subscriber has asked for the leader's commit index to be sent to the followers at once, and
+     * clears that request. Only the thread that applies commands calls this.
      */
     public boolean takeAnnouncement() {
         boolean asked = announce;
@@ -119,7 +119,7 @@ public final class NoticeHub {
 
     /**
      * Tells all subscribers that the group's whole state was replaced by the state at the given log index. Only the
-     * applier thread calls this.
+     * thread that applies commands calls this.
      */
     public void reset(long index) {
         hand(index, List.of(), true);

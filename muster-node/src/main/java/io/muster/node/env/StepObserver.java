@@ -21,7 +21,10 @@ public interface StepObserver {
      */
     void stepped(int group, Input input, List<Effect> effects, Status status);
 
-    /** Called just before linearizable reads with a confirmed read index may run. */
+    /**
+     * Called just before linearizable reads are allowed to run. {@code index} is their confirmed read index, and {@code
+     * applied} is this node's applied index.
+     */
     void reading(int group, long index, long applied);
 
     /**

@@ -39,7 +39,9 @@ public final class TickClock {
         this.electionTicks = ticks(timing.electionTimeout().toNanos());
     }
 
-    /** Returns the number of the tick that contains a monotonic time. Ticks start at 1. */
+    /**
+     * Returns the number of the Raft timer tick in progress at the monotonic time {@code nanos}. The first tick is 1.
+     */
     public long tickAt(long nanos) {
         return Math.max(0, nanos - startNanos) / tickNanos + 1;
     }
@@ -52,17 +54,17 @@ public final class TickClock {
         return before != 0 && next - before >= electionTicks;
     }
 
-    /** Returns the nanoseconds until the next tick begins. */
+    /** Returns the nanoseconds from the monotonic time {@code nanos} to the next Raft timer tick. */
     public long untilNext(long nanos) {
         return tickNanos - Math.max(0, nanos - startNanos) % tickNanos;
     }
 
-    /** Returns the monotonic time at which a tick begins. */
+    /** Returns the monotonic time, in nanoseconds, at which the Raft timer tick with the given number begins. */
     public long startOf(long tick) {
         return startNanos + (tick - 1) * tickNanos;
     }
 
-    /** Returns the nanoseconds since a tick began. */
+    /** Returns the nanoseconds from the start of the given Raft timer tick to the monotonic time {@code nanos}. */
     public long age(long tick, long nanos) {
         return Math.max(0, nanos - startNanos - (tick - 1) * tickNanos);
     }

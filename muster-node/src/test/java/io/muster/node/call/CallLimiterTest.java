@@ -88,7 +88,7 @@ class CallLimiterTest {
     }
 
     @Test
-    void failFastModeRefusesAtOnceWithARetryDelay() {
+    void aCallOverTheLimitIsRejectedWithARetryDelayIfWaitingIsDisabled() {
         CallLimiter limiter = limiter(1, 100, false);
         assertNull(limiter.enter(10, ID, soon()));
         OverloadedException refused = assertInstanceOf(OverloadedException.class, limiter.enter(10, ID, soon()));
@@ -154,7 +154,7 @@ class CallLimiterTest {
 
     @Test
     @Tag("S22")
-    void contentionLosesNoWakeupAndLeaksNoCapacity() {
+    void competingCallersAllFinishAndLeaveNoCapacityReserved() {
         CallLimiter limiter = limiter(3, 25);
         List<CompletableFuture<?>> callers = new ArrayList<>();
         // Exactly as many callers as may run or wait, so that a lost wake-up shows as a hang.

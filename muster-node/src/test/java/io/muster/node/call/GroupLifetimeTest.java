@@ -43,7 +43,7 @@ class GroupLifetimeTest {
 
     /** A thousand groups with 64 MiB each would exhaust the heap. */
     @Test
-    void entryCacheBudgetIsDividedAmongTheGroups() {
+    void theMemoryForCachingLogEntriesIsDividedAmongTheGroups() {
         long budget = 400L << 20;
         assertEquals(64L << 20, GroupFactory.share(64 << 20, budget, 1));
         assertEquals(40L << 20, GroupFactory.share(64 << 20, budget, 10));

@@ -34,7 +34,7 @@ class NodeSessionRaceTest {
     }
 
     @Test
-    void concurrentCallsGetUniqueSequenceNumbersAndExactlyTheAnsweredOnesAreAcknowledged() {
+    void concurrentCallsGetUniqueSequenceNumbersThatAreAcknowledgedOnceAnswered() {
         // Few rounds, because a session's window takes up to 256 KiB.
         Race.over(Scene::new).with(Scene::calls).with(Scene::calls).holds(1_500, scene -> {
             for (int i = 0; i < NodeSession.KEPT; i++) {

@@ -21,7 +21,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void acknowledgementStopsAtTheLowestUnansweredSequenceNumber() {
+    void aSessionAcknowledgesOnlyTheWritesBeforeItsOldestUnansweredWrite() {
         assertEquals(1, session.draw());
         assertEquals(2, session.draw());
         assertEquals(3, session.draw());
@@ -76,7 +76,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void expiredSessionIsReplaced() {
+    void theNextCommandIdComesFromANewSessionIfTheCurrentOneHasExpired() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSession first = sessions.current();
         first.state = NodeSession.State.GONE;
@@ -84,7 +84,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aCommandIdCanBeMarkedAsUsedOnlyIfNoEarlierCallHasUsedIt() {
+    void markingACommandIdAsUsedSucceedsOnlyTheFirstTime() {
         NodeSessions sessions = new NodeSessions(new SplittableRandom(1));
         NodeSessions.Allocation drawn = sessions.allocateAndClaim();
         assertFalse(drawn.session().claim(drawn.id().sequence()), "it was used when it was drawn");

@@ -37,7 +37,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void conditionFuturesReportTheLeadersCrashItsSuccessorAndItsReturn() throws Exception {
+    void waitersAreNotifiedWhenTheLeaderCrashesIsReplacedAndRestarts() throws Exception {
         Cluster.Member first = cluster.start(0);
         CompletableFuture<String> elected = when(first).leaderElected();
         assertTrue(soon(when(first).offline()).startsWith("MUSTER-"));
@@ -70,7 +70,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void memberCountConditionsCompleteWhenAMemberCrashesAndWhenItRestarts() throws Exception {
+    void waitsForAMemberCountCompleteWhenACrashOrRestartChangesTheCount() throws Exception {
         Cluster.Member first = cluster.start(0);
         Conditions.Count voters = when(first).members(Member::voter);
         CompletableFuture<List<Member>> all = voters.atLeast(3);

@@ -124,7 +124,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void leaseReadWaitsUntilTheCommitIndexInTheLeaseIsApplied() {
+    void leaseReadWaitsUntilTheLeaderHasAppliedItsCommittedEntries() {
         apply(3);
         lease(200, 5);
         before.add(() -> apply(5));

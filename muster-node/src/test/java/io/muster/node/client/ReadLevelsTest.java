@@ -59,7 +59,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void leaseReadsRarelyFallBackToTheQuorum() {
+    void leaseReadsOnTheLeaderRarelyNeedToContactAQuorum() {
         Cluster.Member leader = cluster.leader();
         leader.write("x");
         ReadOptions byLease = ReadOptions.of(Consistency.LEASE, Cluster.TIMEOUT);
@@ -94,7 +94,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void indexOfAWriteCanBeAwaitedOnAnyNode() throws Exception {
+    void everyNodeCanWaitUntilItHasAppliedTheLogIndexOfAWrite() throws Exception {
         for (int i = 1; i <= 100; i++) {
             long index = group(cluster.leader())
                     .call("x".getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT))
@@ -107,7 +107,7 @@ class ReadLevelsTest extends WithCluster {
     }
 
     @Test
-    void readOnAnIsolatedMemberFailsAsStale() {
+    void boundedAndSessionReadsFailAsStaleOnAMemberThatIsCutOffFromTheCluster() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member alone = cluster.others(leader).get(0);
         ClientSession client = ClientSession.begin();

@@ -15,7 +15,7 @@ class ReadinessTest extends WithCluster {
     @ParameterizedTest
     @CsvSource({"member, true", "quorum, false", "caught-up, false"})
     @Tag("deep")
-    void readinessWithoutAQuorumDependsOnTheReadinessSetting(String standard, boolean ready) {
+    void theReadinessSettingDecidesWhetherANodeWithoutAQuorumIsReady(String standard, boolean ready) {
         cluster = Cluster.of(directory, 3).with("muster.health.readiness", standard);
         cluster.startFirst(3);
         cluster.leader().write("x");

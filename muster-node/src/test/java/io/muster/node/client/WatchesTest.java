@@ -228,7 +228,7 @@ class WatchesTest {
     }
 
     @Test
-    void watchBeyondTheLimitIsRefusedUntilAnotherWatchIsCancelled() {
+    void aNewWaitIsRefusedWhileTooManyArePendingAndAcceptedOnceOneIsCancelled() {
         List<CompletableFuture<Long>> all = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             all.add(watches.isLeader());
@@ -243,7 +243,7 @@ class WatchesTest {
     }
 
     @Test
-    void closeCompletesWaitsForGoingOfflineAndFailsOtherWaits() {
+    void shutdownCompletesAWaitForTheNodeToGoOfflineAndFailsAWaitForLeadership() {
         view.reason = null;
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> offline = watches.offline();

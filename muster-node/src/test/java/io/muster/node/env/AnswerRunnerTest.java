@@ -35,7 +35,7 @@ class AnswerRunnerTest {
     }
 
     @Test
-    void blockedCompletionDoesNotDelayOtherCompletions() throws InterruptedException {
+    void aCallbackThatBlocksDoesNotDelayOtherCallbacks() throws InterruptedException {
         AnswerRunner runner = new AnswerRunner(Thread::startVirtualThread);
         CountDownLatch begun = new CountDownLatch(2_000);
         CompletableFuture<Boolean> end = new CompletableFuture<>();

@@ -35,7 +35,7 @@ class CoarseParkingTest {
     }
 
     @Test
-    void anUnparkEndsAnUnboundedPark() throws InterruptedException {
+    void unparkWakesAThreadThatIsParkedWithoutATimeout() throws InterruptedException {
         Thread waiter = Thread.startVirtualThread(() -> parking.park(this, Long.MAX_VALUE));
         LockSupport.unpark(waiter);
         assertTrue(waiter.join(TIMEOUT));

@@ -94,7 +94,7 @@ class EventHubTest {
     }
 
     @Test
-    void readinessEventsOfAllServiceGroupsAreSummarizedInOneLogLine() {
+    void readinessEventsOfAllBuiltInServicesAreSummarizedInOneLogLine() {
         List<String> groups = List.of("first", "muster-locks", "muster-shard-0", "muster-shard-1");
         hub.describe("n1", groups);
         try (LogLines lines = new LogLines()) {

@@ -35,7 +35,7 @@ class ShortTasksTest {
     }
 
     @Test
-    void aTaskThatRanAlthoughStartingItsThreadThrewIsNotRetried() {
+    void aTaskRunsOnlyOnceIfThreadStartThrowsButTheThreadStillRuns() {
         runsDespiteFailure = true;
         tasks.run("a", () -> ran.add("a"));
         exhausted = false;
