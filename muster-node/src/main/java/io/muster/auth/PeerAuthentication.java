@@ -118,9 +118,10 @@ public final class PeerAuthentication {
     }
 
     /**
-     * Renews and verifies this node's own credentials without blocking, and stops rechecking peer credentials that no
-     * connection uses. A connection marks its peer's credentials as used by calling {@link TicketHolder#poll}, so do
-     * that for every connection first.
+     * Renews and verifies this node's own credentials without blocking. Also stops rechecking peer credentials that no
+     * connection uses.
+     *
+     * <p>Call {@link TicketHolder#poll} for every connection first, because that marks its peer's credentials as used.
      */
     public void poll(long now) {
         if (loading.state() == Future.State.SUCCESS && !loading.resultNow().equals(own)) {

@@ -37,8 +37,8 @@ final class TicketChecks {
     }
 
     /**
-     * Returns whether the periodic check of a node's credentials is overdue. Its verdict may then still accept
-     * credentials that have since been revoked.
+     * Returns whether the periodic check of a node's credentials is overdue. An overdue check may have missed a
+     * revocation.
      */
     private static boolean isStale(TicketCheck check, long now) {
         return now - check.polledAt() > TicketCheck.INTERVAL_NANOS;

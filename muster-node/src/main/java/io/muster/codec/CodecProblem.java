@@ -17,7 +17,7 @@ public record CodecProblem(Kind kind, String path, String reason, String advice)
     public enum Kind {
         /** The class cannot be encoded, such as a resource, a thread or an unsupported JDK type. */
         NOT_ENCODABLE,
-        /** Two members, constants or variants that have the same stored name. */
+        /** Two fields, enum constants or subclasses of a sealed type would be encoded under the same name. */
         DUPLICATE_SIMPLE_NAME,
         /**
          * The concrete class is unknown: a raw type, {@code Object}, an unbounded wildcard or an unsealed interface.

@@ -123,11 +123,12 @@ final class CollectionForms {
     }
 
     /**
-     * Returns the tag, such as {@code TreeSet-reversed}, that preserves the order of a sorted collection or map in an
-     * argument, result or copy. Returns null if decoding keeps the order anyway, or if the packer ignores sort orders.
+     * Returns the tag, such as {@code TreeSet-reversed}, that tells the decoder how a collection or map is sorted. Used
+     * for arguments, results and copies. Returns null if decoding keeps the order anyway, or if the packer ignores sort
+     * orders.
      *
-     * <p>A tag is possible only if the packer is set to keep sort orders and the comparator is a standard one. If a tag
-     * is needed but not possible, throws {@link NotEncodableException}.
+     * <p>Throws {@link NotEncodableException} if a tag is needed, but the comparator is a custom one or the packer is
+     * not set to keep sort orders.
      */
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {

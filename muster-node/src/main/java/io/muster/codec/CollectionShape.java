@@ -90,8 +90,8 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     }
 
     /**
-     * Leaves {@code kept}, a collection in a final field, unchanged and returns true for success. Decoding has already
-     * refilled it if it is modifiable, and an unmodifiable one needs no restoring.
+     * Does nothing and returns true, meaning that {@code kept}, the collection in a final field, is restored. Decoding
+     * has already refilled it if it is modifiable, and an unmodifiable one needs no restoring.
      */
     @Override
     public boolean move(Collection<Object> value, Collection<Object> kept) {

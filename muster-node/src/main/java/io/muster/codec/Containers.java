@@ -52,7 +52,7 @@ final class Containers {
 
     /**
      * Caches whether a collection class is modifiable; false for {@code List.of()} and the like, whose instances may be
-     * shared. Calling {@code clear} is no test, because some of them accept it without an exception.
+     * shared. The class name decides, because some unmodifiable collections accept {@code clear} without an exception.
      */
     private static final ClassValue<Boolean> MODIFIABLE = new ClassValue<>() {
         @Override
@@ -96,7 +96,10 @@ final class Containers {
 
     /** A property of a collection or map type that affects its codec: it keeps an order, sorts, or forbids nulls. */
     enum Trait {
-        /** The declared type defines an element order, so the digest depends on that order. */
+        /**
+         * The collection type defines an order of its elements, as a list does. The hash of such a collection depends
+         * on that order.
+         */
         ORDERED,
         /** The container sorts its elements or keys, so they must be comparable and not null. */
         SORTED,
@@ -107,7 +110,7 @@ final class Containers {
     /**
      * A supported collection or map type: how to create it, whether it keeps an order, and whether it allows nulls.
      *
-     * @param make creates an empty container from a comparator, which is that of the field's existing value, or null
+     * @param make creates an empty collection or map with the given comparator, which may be null
      * @param type the class of the created container
      */
     record Kind<C>(

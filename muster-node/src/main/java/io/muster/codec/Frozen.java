@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Frozen implements StateWriter {
     /**
-     * The minimum size of a collection whose encoding a snapshot defers, copying only the element references at first.
+     * The minimum number of elements for which a snapshot copies a collection's references and encodes them later.
      * Encoding a smaller collection immediately is as fast as copying it.
      */
     static final int ELEMENTS_MIN = 1 << 10;
@@ -28,7 +28,10 @@ public final class Frozen implements StateWriter {
 
     private final List<Consumer<Packer>> parts = new ArrayList<>();
     private long bytes;
-    /** The path of the value being encoded, kept for the error message in case its deferred encoding fails. */
+    /**
+     * The field path of the value being captured. If the value is encoded later and that fails, the error message names
+     * this path.
+     */
     private String place = "";
 
     private Frozen() {}

@@ -94,8 +94,8 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     }
 
     /**
-     * Leaves {@code kept}, a map in a final field, unchanged and returns true for success. Decoding has already
-     * refilled it if it is modifiable, and an unmodifiable one needs no restoring.
+     * Does nothing and returns true, meaning that {@code kept}, the map in a final field, is restored. Decoding has
+     * already refilled it if it is modifiable, and an unmodifiable one needs no restoring.
      */
     @Override
     public boolean move(Map<Object, Object> value, Map<Object, Object> kept) {

@@ -68,9 +68,9 @@ final class ObjectShape implements Shape<Object> {
     }
 
     /**
-     * Returns whether encoding {@code value} needs a newly constructed instance to compare sort orders with. That is so
-     * if a field holds a sorted collection and the packer checks sort orders. The comparison is needed because decoding
-     * keeps only a comparator that the constructor supplies.
+     * Returns whether a field of {@code value} holds a sorted collection whose order the packer must check. The check
+     * compares it with the same field of a new instance, because decoding keeps only a comparator that the constructor
+     * supplies.
      */
     private boolean needsSample(Packer out, Object value) {
         for (int i = 0; i < members.count() && out.sortOrders() != SortOrders.Policy.IGNORE; i++) {
@@ -96,7 +96,7 @@ final class ObjectShape implements Shape<Object> {
         return set(made, members.read(in, made));
     }
 
-    /** Sets all fields of an instance, and returns it. */
+    /** Assigns the decoded {@code values} to the fields of the new instance {@code made}, and returns that instance. */
     Object set(Object made, @Nullable Object[] values) {
         for (int i = 0; i < values.length; i++) {
             Access.Setter setter = members.member(i).setter();

@@ -48,7 +48,7 @@ public final class Packer {
 
     private byte[] buffer;
     private int size;
-    /** The number of open containers, from 0 to {@link #DEPTH_MAX}. */
+    /** The current nesting depth of the arrays and maps being written, from 0 to {@link #DEPTH_MAX}. */
     private int depth;
 
     private boolean exact;
@@ -165,7 +165,10 @@ public final class Packer {
         return frozen != null && elements >= Frozen.ELEMENTS_MIN;
     }
 
-    /** Records the path of the value being written, for the error message in case its deferred encoding fails. */
+    /**
+     * Records the field path of the value being written. If a snapshot encodes the value later and fails, the error
+     * message names this path.
+     */
     void at(String where) {
         if (frozen != null) {
             frozen.at(where);
@@ -347,7 +350,7 @@ public final class Packer {
         size += bytes;
     }
 
-    /** Writes the header of a small fixed array of scalars, which needs no {@link #end}. */
+    /** Writes the header of a small array of {@code count} scalars. Do not call {@link #end} after the elements. */
     public void tuple(int count) {
         if (count <= 15) {
             put(0x90 | count);
@@ -358,13 +361,13 @@ public final class Packer {
         }
     }
 
-    /** Opens an array; {@code count} values and {@link #end} must follow. */
+    /** Writes the header of an array. The caller must then write {@code count} values and call {@link #end}. */
     public void array(int count) {
         enter();
         tuple(count);
     }
 
-    /** Opens a map; {@code count} pairs and {@link #end} must follow. */
+    /** Writes the header of a map. The caller must then write {@code count} key-value pairs and call {@link #end}. */
     public void map(int count) {
         enter();
         if (count <= 15) {

@@ -92,7 +92,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
         return deepest + 1;
     }
 
-    /** Returns the binding of each type variable of the class. */
+    /** Returns a map from each type variable of this generic class to its actual type argument. */
     Map<TypeVariable<?>, Resolved> scope() {
         Map<TypeVariable<?>, Resolved> scope = new HashMap<>();
         TypeVariable<?>[] variables = raw.getTypeParameters();

@@ -17,8 +17,8 @@ final class SensitiveMembers {
     private SensitiveMembers() {}
 
     /**
-     * Finds the sensitive members at any depth of the type that a shape encodes. Returns their identifiers in the
-     * format of {@link Masks}.
+     * Finds the {@code @Sensitive} fields, at any depth, of the type that the given codec encodes. Returns their
+     * identifiers in the format of {@link Masks}.
      */
     static Set<String> of(Shape<?> shape) {
         SensitiveMembers search = new SensitiveMembers();

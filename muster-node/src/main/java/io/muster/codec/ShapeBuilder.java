@@ -62,7 +62,8 @@ final class ShapeBuilder {
     }
 
     /**
-     * Returns whether all supported types are accepted, rather than only those that every Muster release can encode.
+     * Returns true if this builder accepts every type that this Muster release can encode. Returns false if it accepts
+     * only the types that all releases can encode.
      */
     boolean allTypes() {
         return json != null;

@@ -32,7 +32,7 @@ public final class TypeCodec<T> {
         this.immutable = shape.immutable(new HashSet<>());
     }
 
-    /** Returns the declared type of the values. */
+    /** Returns the Java type that this codec encodes and decodes. */
     public Type type() {
         return type;
     }
@@ -148,7 +148,10 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Like {@link #read}, but reuses {@code initial}, the field's initial value, if it is a modifiable collection. */
+    /**
+     * Decodes the next value. If {@code initial}, the target field's initial value, is a modifiable collection, fills
+     * that collection instead of creating a new one.
+     */
     @Nullable
     T refill(Unpacker in, @Nullable Object initial) {
         try {

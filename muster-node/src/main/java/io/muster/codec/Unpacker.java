@@ -37,7 +37,7 @@ public final class Unpacker {
     private int end;
     /** The index of the next unread byte in {@code bytes}; at most {@code end}. */
     private int at;
-    /** The number of open containers, from 0 to {@link Packer#DEPTH_MAX}. */
+    /** The current nesting depth of the arrays and maps being read, from 0 to {@link Packer#DEPTH_MAX}. */
     private int depth;
 
     private boolean exact;
@@ -134,7 +134,7 @@ public final class Unpacker {
         return malformed(wanted + " expected, found format 0x" + Integer.toHexString(format));
     }
 
-    /** Consumes nil if it is next, and returns whether it was. */
+    /** Consumes the next value and returns true if it is nil (MessagePack's null). Otherwise, returns false. */
     public boolean nil() {
         need(1);
         if (bytes[at] == (byte) 0xc0) {
@@ -144,7 +144,7 @@ public final class Unpacker {
         return false;
     }
 
-    /** Consumes the given bytes if they are next, and returns whether they were. */
+    /** If the unread input starts with the given bytes, consumes them and returns true. Otherwise, returns false. */
     public boolean skips(byte[] packed) {
         if (has(packed.length) && Arrays.equals(bytes, at, at + packed.length, packed, 0, packed.length)) {
             at += packed.length;
@@ -283,7 +283,10 @@ public final class Unpacker {
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /** Reads the header of an array of exactly {@code count} elements, which needs no {@link #end}. */
+    /**
+     * Reads the header of an array, and throws unless it has exactly {@code count} elements. Do not call {@link #end}
+     * after the elements.
+     */
     public void tuple(int count) {
         int found = arrayHead();
         if (found != count) {
@@ -292,7 +295,8 @@ public final class Unpacker {
     }
 
     /**
-     * Opens an array and returns its element count, which is checked against the remaining input if its size is known.
+     * Reads the header of an array and returns its element count. If the input's length is known, rejects a count that
+     * the remaining bytes cannot hold.
      */
     public int array() {
         enter();
@@ -324,7 +328,10 @@ public final class Unpacker {
         return format & 0xf;
     }
 
-    /** Opens a map and returns its entry count, which is checked against the remaining input if its size is known. */
+    /**
+     * Reads the header of a map and returns its entry count. If the input's length is known, rejects a count that the
+     * remaining bytes cannot hold.
+     */
     public int map() {
         enter();
         int count = head("map", 0x80, 0xde);

@@ -38,9 +38,15 @@ record Batch(
         int flags,
         int headerCrc) {
     static final int HEADER = 64;
-    /** The payload size at which a batch is closed. Only a batch with a single record may exceed it. */
+    /**
+     * The payload size, in bytes, at which a batch of log records is ended and a new one begun. Only a batch with a
+     * single record may exceed it.
+     */
     static final int PAYLOAD_TARGET = 1 << 20;
-    /** The maximum payload size. A header that claims more is treated as invalid. */
+    /**
+     * The maximum payload size of a batch of log records, in bytes. A batch header that claims more is treated as
+     * invalid.
+     */
     static final int PAYLOAD_MAX = 24 << 20;
 
     static final int LINK = 1;

@@ -65,7 +65,10 @@ final class BatchWriter {
         return imageOffset + segment.align(end) <= segment.limit();
     }
 
-    /** Returns whether a checkpoint fits into the rest of the segment. */
+    /**
+     * Returns whether a checkpoint (the encoded state of all groups) fits into the remaining space of the current log
+     * segment.
+     */
     boolean fits(List<ByteBuffer> checkpoint) {
         int end = segment.align(image.position());
         for (ByteBuffer part : checkpoint) {
@@ -105,7 +108,10 @@ final class BatchWriter {
         return image;
     }
 
-    /** Returns the position of the next record in the segment, packed by {@link GroupIndex#place}. */
+    /**
+     * Returns the position in the segment file at which the next log record will be written, packed into one long by
+     * {@link GroupIndex#place}.
+     */
     long place() {
         return GroupIndex.place(imageOffset + batchAt, image.position() - batchAt);
     }

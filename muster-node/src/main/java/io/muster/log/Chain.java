@@ -20,7 +20,7 @@ final class Chain {
         return first;
     }
 
-    /** Returns the number of the active segment. */
+    /** Returns the number of the newest log segment, the one being written. */
     int last() {
         return first + segments.size() - 1;
     }
@@ -33,7 +33,10 @@ final class Chain {
         segments.add(next);
     }
 
-    /** Returns the total size of the segments from number {@code from} up to, but excluding, the active one. */
+    /**
+     * Returns the total size in bytes of the log segments numbered {@code from} or higher, excluding the one being
+     * written.
+     */
     long bytesBeforeActive(int from) {
         long bytes = 0;
         for (int number = from; number < last(); number++) {

@@ -20,12 +20,15 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** Returns the sequence number of the checkpoint's last batch. */
+    /** Returns the sequence number of the log batch that holds the last part of this checkpoint. */
     long lastBatch() {
         return firstBatch + parts.size() - 1;
     }
 
-    /** Reassembles checkpoints from the batches of a segment. */
+    /**
+     * Reassembles checkpoints (the saved state of all groups), each of which may be split over several write batches of
+     * a log segment.
+     */
     static final class Assembly {
         private final List<ByteBuffer> parts = new ArrayList<>();
         private int offset;

@@ -125,7 +125,7 @@ final class EntryReader {
         throw new LogFailedException(segment.name(), offset, "a record is damaged", null);
     }
 
-    /** Returns the segment of the last read. */
+    /** Returns the log segment that this reader accessed last. */
     Segment segment() {
         return segment;
     }

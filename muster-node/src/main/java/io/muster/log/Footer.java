@@ -39,7 +39,9 @@ final class Footer {
     private static final int VERSION = 1;
     private static final int CRC_FROM = 8;
 
-    /** Receives each run of consecutive entries that a footer lists, in file order. */
+    /**
+     * A callback for the runs of consecutive log entries that a segment's footer lists. It receives them in file order.
+     */
     interface Stretches {
         /**
          * Receives a run of consecutive entries of one group and term; {@code place} is the file position of the first.
@@ -47,9 +49,12 @@ final class Footer {
         void stretch(int group, long index, int count, long term, long place);
     }
 
-    /** Receives the configuration and hard-state records that a footer holds. */
+    /** A callback for the records in a segment's footer: the groups' configuration entries and Raft hard states. */
     interface Records {
-        /** Receives a verified configuration or hard-state record, which starts at index {@code at} of the buffer. */
+        /**
+         * Receives a configuration entry or Raft hard state from a segment's footer. The record has been verified, and
+         * starts at index {@code at} of the buffer.
+         */
         void record(ByteBuffer source, int at);
     }
 
@@ -132,8 +137,8 @@ final class Footer {
     }
 
     /**
-     * Returns whether no entry in this segment exceeds its group's index limit. {@code lastOfGroup} maps a group id to
-     * that limit, which is inclusive.
+     * Returns whether every entry in this segment is at or below the log index that {@code lastOfGroup} returns for the
+     * entry's group id.
      */
     boolean endsWithin(IntToLongFunction lastOfGroup) {
         for (int at = HEADER; at < HEADER + stretches * STRETCH; at += STRETCH) {

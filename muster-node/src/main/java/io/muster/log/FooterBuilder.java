@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a segment's {@link Footer} batch by batch, within the space reserved for it. */
 final class FooterBuilder {
-    /** A group's latest run of consecutive entries, which the next entry may extend. */
+    /**
+     * A run of one group's consecutive log entries that the segment's footer lists as one item. The group's next entry
+     * may still extend it.
+     */
     private static final class Open {
         int at;
         long next = -1;

@@ -46,8 +46,8 @@ final class GroupIndex {
     }
 
     /**
-     * Reports the file position of a newly appended log entry. This index is sparse, so it stores only some of the
-     * positions.
+     * Records the file position of a newly appended log entry, unless a short scan from the last recorded position can
+     * find that entry.
      */
     void add(long index, int segment, long place) {
         if (mustIndexNext || farFromLast(index, segment, place)) {

@@ -27,7 +27,7 @@ public final class GroupState {
     /**
      * Creates the state of a recovered group, whose entries are then added with {@link #append(Entry)}.
      *
-     * @param hardState the latest term, vote and commit hint
+     * @param hardState the group's current term, vote and last saved commit index
      * @param base the entry after which the log starts
      */
     public GroupState(HardState hardState, EntryId base) {
@@ -35,7 +35,10 @@ public final class GroupState {
         terms.startAt(base);
     }
 
-    /** {@return the latest term, vote and commit hint, or {@link HardState#INITIAL} if none was saved} */
+    /**
+     * {@return the group's current term, vote and last saved commit index, or {@link HardState#INITIAL} if none was
+     * saved}
+     */
     public HardState hardState() {
         return hardState;
     }
@@ -85,7 +88,7 @@ public final class GroupState {
     }
 
     /**
-     * Replaces the term, vote and commit hint.
+     * Replaces the group's Raft hard state: its current term, its vote and its last saved commit index.
      *
      * @param next the new state; it must not lower the term or change the vote within a term
      */
@@ -141,7 +144,10 @@ public final class GroupState {
         return first;
     }
 
-    /** Adds a configuration entry that recovery has read, unless it was replaced or compacted. */
+    /**
+     * Adds a configuration entry that recovery has read to the group's list of configurations. Does nothing if the
+     * entry is already listed or is no longer in the log.
+     */
     void foundConfig(Entry config) {
         boolean counts = config.index() > terms.base().index() && terms.termAt(config.index()) == config.term();
         boolean known = !configs.isEmpty() && configs.getLast().index() >= config.index();
@@ -151,8 +157,8 @@ public final class GroupState {
     }
 
     /**
-     * Truncates the recovered entries after {@code last}, the end of the log according to the checkpoint. Returns
-     * whether the log now ends with exactly that entry.
+     * Discards any recovered entries after {@code last}, which the log's newest checkpoint names as the group's last
+     * entry. Returns whether the group's log now ends with exactly that entry.
      */
     boolean endsAt(EntryId last) {
         cut(last.index() + 1);

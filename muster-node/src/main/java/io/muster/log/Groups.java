@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state and entry index of every group in a log, ordered by group id. Confined to the log thread. */
 final class Groups {
-    /** The state and entry index of one group. */
+    /** One Raft group's stored state, and the file positions of its log entries. */
     static final class Group {
         final GroupState state;
         final GroupIndex index = new GroupIndex();
@@ -89,7 +89,10 @@ final class Groups {
     /** Creates the state of an empty log. */
     Groups() {}
 
-    /** Restores the groups of a checkpoint without their entries, which recovery adds afterwards. */
+    /**
+     * Restores each Raft group's hard state and last compacted entry from a checkpoint in the log. Recovery adds the
+     * groups' entries afterwards.
+     */
     Groups(List<ByteBuffer> checkpoint) {
         eachState(checkpoint, (part, at) -> {
             HardState hard = new HardState(part.getLong(at + 8), part.getLong(at + 16), part.getLong(at + 24));
@@ -116,9 +119,9 @@ final class Groups {
     }
 
     /**
-     * Checks the recovered entries of each group against the last entry that the checkpoint records for it, and
-     * discards any later ones. Returns an error message for the first group that lacks entries, or an empty string if
-     * none does.
+     * Checks that recovery has found each group's entries up to the last one that the checkpoint names, and discards
+     * any later ones. Returns an error message for the first group with missing entries, or an empty string if none are
+     * missing.
      */
     String lacking(List<ByteBuffer> checkpoint) {
         StringBuilder text = new StringBuilder();

@@ -32,9 +32,9 @@ record Link(
     }
 
     /**
-     * Returns the LINK record for the copy of this segment that recovery makes after a crash. A LINK record names a
-     * segment's predecessor, and the copy keeps the same predecessor. {@code seq} is the copy's segment number, and
-     * {@code carried} is the number of log records copied.
+     * Returns the first record for a copy of this log segment, which recovery makes after a crash. It names the same
+     * previous segment as this record does. {@code seq} is the copy's segment number, and {@code carried} is the number
+     * of log records copied.
      */
     Link copiedTo(long seq, int carried) {
         return new Link(

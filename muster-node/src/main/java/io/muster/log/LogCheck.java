@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * stops at the first damage; {@link LogWalk} then reports any further damage.
  */
 public final class LogCheck {
-    /** The severity of a finding. */
+    /** The severity of a problem found in a data directory. */
     public enum Meaning {
         /** No data is lost, and the node handles the problem at its next start. */
         HARMLESS,

@@ -59,8 +59,8 @@ public record LogIdentity(
     }
 
     /**
-     * Returns a record that moves this node's data to the given new cluster, after the old cluster has lost its
-     * majority. The record lists the former cluster ids and is not yet marked as complete.
+     * Returns a record of this node's change to a new cluster id, for a forced recovery after the majority was lost.
+     * The record lists the former cluster ids and is not yet marked as complete.
      */
     public Successor succeededBy(UUID cluster, long nowMillis) {
         List<UUID> givenUp = new ArrayList<>(successor == null ? List.of() : successor.givenUp);

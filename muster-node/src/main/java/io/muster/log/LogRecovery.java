@@ -216,8 +216,8 @@ final class LogRecovery {
     }
 
     /**
-     * Scans a segment to its last valid batch and returns where the log ends. Returns null if a crash during the
-     * segment's first write left its first checkpoint incomplete.
+     * Scans a segment to its last valid batch and returns where the log ends. Returns null if a crash cut short the
+     * checkpoint (the saved state of all groups) that begins the segment.
      */
     private @Nullable End scanToEnd(ChainLink at, List<Segment> found, Window window) {
         SegmentScan scan = at.scan(window);

@@ -38,9 +38,8 @@ public interface LogStore extends AutoCloseable {
      *
      * @param writes what to write; an empty list does nothing
      * @throws IllegalArgumentException if an entry is larger than this log can hold; nothing was written
-     * @throws io.muster.raft.InvariantViolation if a write does not continue its group: a gap, a lower term, a second
-     *     vote in a term, a truncation at or below the commit hint or the base, or a lower base. The log is unusable
-     *     afterwards
+     * @throws io.muster.raft.InvariantViolation if a write would leave an index gap, lower the term, cast a second vote
+     *     in a term, truncate committed or compacted entries, or undo a compaction. The log is unusable afterwards
      * @throws LogFullException if another segment is needed and the disk is full. A prefix may have been written.
      *     Nothing else may be written until a retry with the same batch succeeds; the retry resumes after that prefix
      * @throws LogFailedException if storage failed, now or before
@@ -79,9 +78,9 @@ public interface LogStore extends AutoCloseable {
     List<Entry> read(int group, long from, long to, long maxBytes);
 
     /**
-     * Returns how many bytes of the shared log cannot be deleted because of a group. They reach from the oldest segment
-     * with one of the group's entries to the end of the log. The value grows with other groups' writes, so it shows
-     * when even an idle group needs a snapshot to free old segments.
+     * Returns how many bytes of the shared log a group keeps from being deleted. They are counted from the oldest
+     * segment with one of the group's entries to the end of the log. Other groups' writes increase the value, so even
+     * an idle group may need a snapshot to free old segments.
      *
      * @param group id of the group
      * @return bytes, 0 if the log holds no entry of the group
@@ -89,9 +88,9 @@ public interface LogStore extends AutoCloseable {
     long span(int group);
 
     /**
-     * Records that the last batch is durable by writing and fsyncing an empty batch, unless nothing was written since
-     * the last such record. The node calls this after about a second of idleness. Without it, corruption of the last
-     * batch is indistinguishable from a torn write.
+     * Writes and fsyncs an empty batch as proof that the preceding batch is durable. Without that proof, recovery
+     * cannot tell corruption of the last batch from a torn write. Does nothing if the log already ends with such a
+     * batch. The node calls this after about a second of idleness.
      *
      * @throws LogFullException if the disk is full; the call can be retried
      * @throws LogFailedException if storage failed, now or before

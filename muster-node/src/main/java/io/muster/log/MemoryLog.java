@@ -21,7 +21,7 @@ public final class MemoryLog implements LogStore {
         // The entries that have not been compacted, in order.
         private final List<Entry> entries = new ArrayList<>();
 
-        /** Returns the list position of an entry that the log holds. */
+        /** Converts a log index to a position in the group's in-memory list of entries. */
         private int placeOf(long index) {
             return (int) (index - 1 - state.terms().base().index());
         }

@@ -163,9 +163,9 @@ final class Replay {
     }
 
     /**
-     * Replays a log record that was written before the newest checkpoint. The checkpoint already includes its effect,
-     * so an entry is only added to its group's index, and a hard state is only kept to verify the checkpoint. Records
-     * of groups that are not in the checkpoint are ignored, because those groups were removed.
+     * Replays a log record that precedes the newest checkpoint (the saved state of all groups). The checkpoint already
+     * includes its effect. So for an entry, only its position is recorded, and a hard state is kept only to verify the
+     * checkpoint. Records of removed groups, which the checkpoint omits, are ignored.
      */
     private void gather(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);

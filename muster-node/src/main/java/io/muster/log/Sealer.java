@@ -62,7 +62,10 @@ final class Sealer {
         this.earlier = new ArrayDeque<>(earlier);
     }
 
-    /** Queues a segment that the log has stopped writing to, so that it is verified and given a footer. */
+    /**
+     * Queues a segment that the log has stopped writing to. A background task then verifies it and writes its footer, a
+     * summary that speeds up startup.
+     */
     void finished(Segment segment, Link next) {
         fresh.add(new Finished(segment, next));
     }

@@ -32,7 +32,7 @@ record SegmentHeader(
         long createdAtMillis,
         int blockBytes,
         int segmentBlocks) {
-    /** The size of the header area, which is the offset of the first batch. */
+    /** The size in bytes of the header at the start of a segment file. The first batch of log records follows it. */
     static final int BYTES = 4096;
 
     private static final int COPY = 2048;
@@ -48,7 +48,9 @@ record SegmentHeader(
         return blockBytes * segmentBlocks;
     }
 
-    /** Returns the offset of the {@link Footer}, which is also the limit for batches. */
+    /**
+     * Returns the file offset at which the segment's {@link Footer} starts. No batch of log records may extend past it.
+     */
     int limit() {
         return limit(bytes());
     }

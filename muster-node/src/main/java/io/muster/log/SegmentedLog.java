@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
  */
 public final class SegmentedLog implements LogStore {
     /**
-     * The segment size divided by this value is the space kept in reserve for a full disk. {@link #low} returns true
-     * once less than that, a quarter of the active segment, is free.
+     * The divisor that reserves a quarter of the current segment in case the disk fills up. {@link #low} returns true
+     * once less than that is free.
      */
     private static final int RESERVE = 4;
 
@@ -266,8 +266,8 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Writes a checkpoint if old segments no longer hold live entries, so that they can be recycled before the active
-     * segment is full.
+     * Writes a checkpoint (the saved state of all groups) if no group needs the oldest segments any longer. Their files
+     * can then be reused without waiting for the current segment to fill.
      */
     private void releaseSegments() {
         if (groups.oldestSegment(chain.last()) > Math.max(neededFrom, chain.first())) {
@@ -360,9 +360,9 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Marks the log as failed after a read error, and returns the exception to throw. Unless the affected segment is
-     * still being written, its footer is also erased. Otherwise the next start would read only that summary of the
-     * segment and miss the damage.
+     * Marks the log as failed after a read error, and returns the exception to throw. If the affected segment is
+     * finished, also erases its footer, a summary of its content. This makes the next start read the whole segment and
+     * find the damage.
      */
     private LogFailedException unreadable(long offset, String what, RuntimeException cause) {
         Segment segment = reader.segment();

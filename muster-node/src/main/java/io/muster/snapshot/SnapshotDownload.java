@@ -63,7 +63,7 @@ public final class SnapshotDownload {
         }
     }
 
-    /** A request for the chunk with the given offset and length. */
+    /** A request for one chunk of the snapshot, given by its offset and length in bytes. */
     public record Ask(long offset, int bytes) {}
 
     private final Pace pace;
@@ -144,7 +144,10 @@ public final class SnapshotDownload {
         }
     }
 
-    /** Returns when to call {@link #ask} again, unless a chunk arrives earlier. */
+    /**
+     * Returns the nanosecond time at which to call {@link #ask} for the next chunk request. Call it sooner if a chunk
+     * arrives.
+     */
     public long askAt() {
         return mayAsk() ? mayAskAt : triedAt + pace.timeoutNanos;
     }

@@ -266,7 +266,10 @@ final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Reads the header of a snapshot, and checks it against the file name. */
+    /**
+     * Reads a snapshot file's header. Throws unless it names this cluster, and the same group and last entry as the
+     * file name.
+     */
     private SnapshotHeader headerOf(HeldSnapshots.Held held, LogDevice.File file) {
         SnapshotHeader header = SnapshotHeader.read(file, held.name());
         if (!header.clusterId().equals(clusterId)) {

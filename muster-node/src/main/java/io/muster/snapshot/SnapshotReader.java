@@ -76,7 +76,7 @@ public abstract class SnapshotReader extends InputStream {
         return mark;
     }
 
-    /** {@return the length and checksum of the content} */
+    /** {@return the length and checksum of the snapshot's content} */
     public final SnapshotContent content() {
         return content;
     }

@@ -26,7 +26,7 @@ import java.util.UUID;
  * {@code io.muster.testing.storage.SnapshotStoreContract} tests an implementation.
  */
 public interface SnapshotStore extends AutoCloseable {
-    /** The standard and maximum content size of a chunk: 1 MiB. */
+    /** The default and maximum amount of snapshot content in one chunk: 1 MiB. */
     int CHUNK_BYTES_MAX = 1 << 20;
 
     /**

@@ -85,7 +85,7 @@ public abstract class SnapshotWriter extends OutputStream {
      */
     protected abstract void end(boolean keep);
 
-    /** {@return the number of content bytes written} */
+    /** {@return the number of bytes of snapshot content written so far} */
     public final long length() {
         return length;
     }

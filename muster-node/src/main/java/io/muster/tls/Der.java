@@ -19,13 +19,13 @@ import javax.security.auth.x500.X500Principal;
 
 /** Writes the few DER structures that the JDK has no public API for: a certificate and a PKCS #8 envelope. */
 public final class Der {
-    /** The tag of an octet string. */
+    /** The DER tag byte of an ASN.1 {@code OCTET STRING}. */
     public static final int OCTETS = 0x04;
 
-    /** The tag of an object identifier. */
+    /** The DER tag byte of an ASN.1 {@code OBJECT IDENTIFIER}. */
     public static final int OID = 0x06;
 
-    /** The tag of a sequence. */
+    /** The DER tag byte of an ASN.1 {@code SEQUENCE}. */
     public static final int SEQUENCE = 0x30;
 
     private static final int INTEGER = 0x02;

@@ -101,12 +101,18 @@ public final class TlsSession {
         return peer != null;
     }
 
-    /** Returns whether both sides have agreed through ALPN to exchange authentication tickets. */
+    /**
+     * Returns whether both sides agreed in the TLS handshake (through ALPN) to exchange further credentials, such as
+     * JWTs.
+     */
     public boolean carriesTickets() {
         return peer != null && TICKETS.equals(engine.getApplicationProtocol());
     }
 
-    /** Returns whether the handshake thread is using the TLS engine, in which case reads make no progress. */
+    /**
+     * Returns whether a task of the TLS handshake is running on a background thread. Reads make no progress until it
+     * finishes.
+     */
     public boolean isComputing() {
         return computing;
     }

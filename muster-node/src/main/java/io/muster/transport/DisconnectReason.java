@@ -66,7 +66,10 @@ public enum DisconnectReason {
      * hash may do so.
      */
     WRONG_DIRECTION(320, false),
-    /** MUSTER-0321: the member has a different data directory than before and must be readmitted. */
+    /**
+     * MUSTER-0321: a member has a different data directory than before, so it may have lost its votes and log entries.
+     * It cannot vote or lead until the leader accepts it back into the cluster.
+     */
     OTHER_DATA(321, false),
     /** MUSTER-0322: the member's data directory was rolled back, for example by restoring a backup. */
     OLD_DATA(322, false),
@@ -79,7 +82,7 @@ public enum DisconnectReason {
     BAD_FRAME(330, false),
     /** MUSTER-0331: a received frame, or a log entry or text in it, exceeds its size limit. */
     TOO_LARGE(331, false),
-    /** MUSTER-0332: the term is higher than any correct peer can have reached. */
+    /** MUSTER-0332: a received frame carries a Raft term higher than any correct peer can have reached. */
     ABSURD_TERM(332, false),
     /** MUSTER-0333: one side requires TLS, and the other has no secret or certificate. */
     TLS_REQUIRED(333, false),

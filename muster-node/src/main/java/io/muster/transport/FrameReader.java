@@ -18,7 +18,7 @@ final class FrameReader {
      * unauthenticated clients cannot use up direct memory.
      */
     private static final int INITIAL_BYTES = WireVersion.MAGIC_BYTES + HelloCodec.FRAME_BYTES_MAX;
-    /** The buffer size of an established connection. */
+    /** The size in bytes of a connection's receive buffer after the handshake. */
     private static final int STANDARD_BYTES = 64 << 10;
 
     /** The result of checking the magic bytes, the fixed prefix with which every connection must start. */
@@ -48,7 +48,10 @@ final class FrameReader {
         return buffer;
     }
 
-    /** Returns whether the next frame is waiting for memory, in which case the connection must not be read. */
+    /**
+     * Returns whether the next frame cannot be received because the shared budget for frame buffers is used up. While
+     * this is true, the connection must not be read.
+     */
     boolean starved() {
         return starved;
     }

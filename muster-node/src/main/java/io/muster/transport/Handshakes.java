@@ -158,8 +158,8 @@ final class Handshakes {
     }
 
     /**
-     * Closes the connection that a peer's new connection of the same type (control or bulk) replaces. If the peer has
-     * restarted, closes both of its old connections.
+     * Closes a peer's old connection of the given type, because a new one replaces it. If the peer has restarted,
+     * closes all of its old connections.
      */
     private static void replaceOlder(Peer peer, Lane lane, boolean restarted) {
         for (Lane each : Lane.values()) {

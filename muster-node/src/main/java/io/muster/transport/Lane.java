@@ -10,7 +10,7 @@ import io.muster.wire.Hello;
 public enum Lane {
     /** The connection for Raft messages. */
     CONTROL(Hello.CONTROL, FrameKind.Family.MESSAGE),
-    /** The connection for forwarded calls and snapshots. */
+    /** The connection for non-Raft traffic, such as writes forwarded to the leader and snapshot transfers. */
     BULK(Hello.BULK, FrameKind.Family.CALL);
 
     private final int code;
@@ -34,7 +34,10 @@ public enum Lane {
         return family;
     }
 
-    /** Returns the connection type for the lane code in a handshake. The code must not be {@code Hello.PROBE}. */
+    /**
+     * Returns the connection type that has the given code in a handshake message. The code must not be {@code
+     * Hello.PROBE}, which only asks for a node's identity.
+     */
     static Lane of(int code) {
         return code == Hello.CONTROL ? CONTROL : BULK;
     }

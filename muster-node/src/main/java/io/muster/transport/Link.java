@@ -177,7 +177,7 @@ final class Link implements SelectionHandler {
         events.onOpen(this);
     }
 
-    /** Marks the link as established with a verified peer. */
+    /** Marks this connection as established, once the handshake has verified the peer. */
     void establish(Peer who, Lane on, int frameBytesOfPeer) {
         peer = who;
         lane = on;
@@ -199,7 +199,10 @@ final class Link implements SelectionHandler {
         return outbox.fits(bytes, table.config.bounds().outboxBytes());
     }
 
-    /** Reserves space for a frame that {@link #fits}. Call {@link #scheduleFlush()} after encoding it. */
+    /**
+     * Returns the send buffer, with room for a frame of the given size. The caller must check {@link #fits} first, and
+     * call {@link #scheduleFlush()} after writing the frame.
+     */
     ByteBuffer reserve(int bytes) {
         return outbox.reserve(bytes);
     }
@@ -214,7 +217,10 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Writes the queued frames, unless the link is already waiting for the socket to become writable. */
+    /**
+     * Writes the queued frames to the socket, unless this connection is already waiting for the socket to become
+     * writable.
+     */
     void flush() {
         dirty = false;
         if (state != State.CLOSED && state != State.CONNECTING && !channel.isInterestedIn(SelectionKey.OP_WRITE)) {
@@ -290,7 +296,10 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Dispatches all complete frames in the receive buffer, or discards the bytes if the link is closing. */
+    /**
+     * Processes all complete frames in the receive buffer. If the connection is closing, discards the received bytes
+     * instead.
+     */
     private void take() {
         if (state == State.DRAINING) {
             drained += reader.space().position();
@@ -380,7 +389,9 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Tries to continue reading if this link was paused because there was no memory for a large incoming frame. */
+    /**
+     * Tries to continue reading if this connection was paused because there was no memory for a large incoming frame.
+     */
     void resume() {
         if (paused && state == State.UP) {
             keepAlive.received();
@@ -391,7 +402,10 @@ final class Link implements SelectionHandler {
         }
     }
 
-    /** Closes this link if it has timed out, sends a ping if one is due, and returns the time of the next check. */
+    /**
+     * Closes this connection if it has timed out, and sends a ping if one is due. Returns the nanosecond time at which
+     * to call this method again.
+     */
     long onTimer() {
         return switch (state) {
             case CONNECTING -> untilDeadline(DisconnectReason.CONNECT_TIMEOUT, "connect timed out");
@@ -423,7 +437,7 @@ final class Link implements SelectionHandler {
         return keepAlive.nextCheck(paused);
     }
 
-    /** Sends a goodbye frame with the reason, if possible, and then closes the link. */
+    /** Closes this connection, after sending the reason to the peer if that is possible. */
     void refuse(DisconnectReason reason, String text) {
         if (state == State.CLOSED || state == State.DRAINING) {
             return;
@@ -455,7 +469,7 @@ final class Link implements SelectionHandler {
         write();
     }
 
-    /** Closes the link immediately, without sending the queued frames. */
+    /** Closes this connection immediately, without sending the queued frames. */
     void end(DisconnectReason reason, String text) {
         if (state == State.CLOSED) {
             return;

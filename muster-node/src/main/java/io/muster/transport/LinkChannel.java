@@ -62,7 +62,9 @@ final class LinkChannel implements WritableByteChannel {
         return carriesTickets() ? Tickets.FRAME_BYTES_MAX : HelloCodec.FRAME_BYTES_MAX;
     }
 
-    /** Returns whether frames can be sent. */
+    /**
+     * Returns whether frames can be sent: either the connection does not use TLS, or TLS has authenticated the peer.
+     */
     boolean isEstablished() {
         return plain || (tls != null && tls.isAuthenticated());
     }

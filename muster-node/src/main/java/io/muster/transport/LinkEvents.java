@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /** Receives a link's frames and is notified when it closes. */
 interface LinkEvents {
-    /** Reports that the socket is connected, so that the dialling side can send its hello. */
+    /** Called when the socket is connected, so that the side that opened it can send its handshake message. */
     void onOpen(Link link);
 
     /** Called when the peer's magic bytes have arrived. If TLS is used, its handshake is complete by then. */
@@ -14,7 +14,7 @@ interface LinkEvents {
     /** Called for each received handshake frame. */
     void onHello(Link link, FrameKind kind, ByteBuffer frame);
 
-    /** Called for each Raft message or call that is received on an established link. */
+    /** Called for each frame with a Raft or non-Raft message that arrives on an established connection. */
     void onFrame(Link link, ByteBuffer frame);
 
     /** Called once when a connection ends. {@code established} is true if it had completed its handshake. */

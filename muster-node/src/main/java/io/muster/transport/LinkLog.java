@@ -54,8 +54,8 @@ final class LinkLog {
     }
 
     /**
-     * Logs that a peer's authentication ticket is invalid but its connection stays open, because an earlier ticket is
-     * still valid or tickets are optional.
+     * Logs that a peer's credentials are invalid but its connection stays open. This happens if its earlier credentials
+     * are still valid, or if authentication is optional.
      */
     void tolerated(String who, String text, long now) {
         write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);

@@ -39,7 +39,10 @@ final class LinkTable {
     private List<Link> dirty = new ArrayList<>();
     private List<Link> flushing = new ArrayList<>();
     private int paused;
-    /** The time of the next timer check, at or before the earliest deadline. */
+    /**
+     * The nanosecond time at which the connections' timers are checked next. It is never later than their earliest
+     * deadline.
+     */
     private long wakeAt;
 
     /** The time at which this process last resumed after a pause, such as a long garbage collection. */
@@ -71,7 +74,7 @@ final class LinkTable {
         return links.size();
     }
 
-    /** Returns a copy of the list of links, so that the caller can close links while iterating. */
+    /** Returns a copy of the list of connections, so that the caller can close connections while iterating. */
     List<Link> all() {
         return List.copyOf(links);
     }
@@ -117,7 +120,7 @@ final class LinkTable {
         dirty.add(link);
     }
 
-    /** Writes the queued frames of each link that was marked dirty. */
+    /** Writes to the socket of each connection that has queued frames since the last flush. */
     void flush() {
         if (dirty.isEmpty()) {
             return;
@@ -156,7 +159,7 @@ final class LinkTable {
         }
     }
 
-    /** Periodically reloads the TLS credentials, and closes the links of peers that are no longer trusted. */
+    /** Periodically reloads the TLS credentials, and closes the connections of peers that are no longer trusted. */
     private void followCredentials(TransportSecurity security) {
         if (now - reloadAt >= 0) {
             reloadAt = now + TransportSecurity.RELOAD_INTERVAL.toNanos();
@@ -179,7 +182,10 @@ final class LinkTable {
         }
     }
 
-    /** Queues a link whose TLS handshake task has finished, and wakes the selector. Any thread may call this. */
+    /**
+     * Schedules a connection to continue its TLS handshake after a background task has finished, and wakes the
+     * selector. Any thread may call this.
+     */
     void computed(Link link) {
         computed.add(link);
         wakeup.run();

@@ -19,7 +19,10 @@ public record LinkTiming(
         Duration handshake,
         Duration backoffMin,
         Duration backoffMax) {
-    /** The default timeouts and intervals. */
+    /**
+     * The default timing of connections: a ping interval of 300 ms, an idle timeout of 3 s and a handshake timeout of 2
+     * s.
+     */
     public static final LinkTiming DEFAULT = of(Duration.ofMillis(300), Duration.ofSeconds(3), Duration.ofSeconds(2));
 
     /**

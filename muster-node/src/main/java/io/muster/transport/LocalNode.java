@@ -25,10 +25,7 @@ public record LocalNode(
         }
     }
 
-    /**
-     * Creates the identity of a node with no former cluster ids, which only a forced recovery of the cluster leaves
-     * behind.
-     */
+    /** Creates the identity of a node whose cluster id has never changed. */
     public LocalNode(String nodeId, ClusterId cluster, String clusterName, long incarnation, long schema) {
         this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
     }

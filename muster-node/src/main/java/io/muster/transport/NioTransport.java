@@ -124,7 +124,7 @@ public final class NioTransport implements Transport {
         return acceptor.port();
     }
 
-    /** Returns the counters, which any thread may read. */
+    /** Returns this transport's counters of messages, bytes and connections. Any thread may read them. */
     public TransportStats stats() {
         return stats;
     }
@@ -347,7 +347,10 @@ public final class NioTransport implements Transport {
         }
     }
 
-    /** Routes the events of a link to the component that handles them. */
+    /**
+     * Passes each connection event, such as a received frame, to the authentication code, the handshake code or the
+     * transport's receiver.
+     */
     private final class EventRouter implements LinkEvents {
         @Override
         public void onOpen(Link link) {

@@ -12,7 +12,7 @@ final class Peer {
     private @Nullable Link bulkLink;
     private boolean met;
     private long incarnation;
-    /** The incarnation (process id that changes at each restart) that the peer had before its current one, or 0. */
+    /** The id of the peer's previous process, or 0 if none is known. A node's process gets a new id at each restart. */
     private long formerIncarnation;
 
     /**
@@ -67,8 +67,8 @@ final class Peer {
      * Returns whether two running processes appear to use this peer's node id. {@code theirs} identifies the connecting
      * process, and changes at each restart.
      *
-     * <p>The result is true if that process was replaced by another one that is still connected. Admitting it would let
-     * the two displace each other forever.
+     * <p>The result is true if a newer process has taken over the node id from the connecting one and is still
+     * connected. Accepting both would let them disconnect each other forever.
      */
     boolean isDuplicateProcess(long theirs) {
         boolean present = controlLink != null || bulkLink != null;
@@ -76,8 +76,8 @@ final class Peer {
     }
 
     /**
-     * Returns whether this peer is connected with an incarnation other than {@code theirs}. An incarnation is a process
-     * id that changes at each restart.
+     * Returns whether this peer is currently connected from a different process than {@code theirs}, an id that changes
+     * at each restart.
      */
     boolean isConnectedAsOther(long theirs) {
         return (controlLink != null || bulkLink != null) && theirs != incarnation;

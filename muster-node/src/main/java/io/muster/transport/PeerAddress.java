@@ -31,7 +31,7 @@ public record PeerAddress(String nodeId, long key, String host, int port) {
         return new PeerAddress(nodeId, NodeKey.of(nodeId), host, port);
     }
 
-    /** Returns an address whose node id the handshake will supply. */
+    /** Returns the address of a node whose id is not known yet. The id is learned in the connection handshake. */
     public static PeerAddress unnamed(String host, int port) {
         return new PeerAddress("", 0, host, port);
     }

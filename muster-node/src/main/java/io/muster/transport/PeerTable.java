@@ -31,7 +31,7 @@ final class PeerTable {
         return dials;
     }
 
-    /** Replaces all peer addresses, and returns the links to removed peers, which the caller must close. */
+    /** Replaces all peer addresses. Returns the connections to removed peers, which the caller must close. */
     List<Link> replace(List<PeerAddress> addresses) {
         Set<Long> keys = new HashSet<>();
         Set<PeerAddress> unnamed = new HashSet<>();

@@ -110,8 +110,8 @@ final class TicketExchange {
     }
 
     /**
-     * Checks that a peer's authentication tickets were accepted before its hello message, and that both name the same
-     * node id.
+     * Checks a peer's handshake message against its credentials. The credentials must already have been accepted, and
+     * must be for the node id in the message.
      */
     void checkHello(Link link, Hello hello) {
         State state = Objects.requireNonNull(states.get(link));
@@ -176,9 +176,8 @@ final class TicketExchange {
     }
 
     /**
-     * Returns whether a connection may stay open, given the verdict on the peer's credentials. If they were refused and
-     * authentication is required, closes it and returns false. Invalid credentials that do not close the connection are
-     * logged.
+     * Returns whether a connection may stay open after the peer's credentials were checked. Closes the connection if
+     * they were refused and authentication is required. Otherwise, invalid credentials are only logged.
      */
     private boolean tolerates(Link link, TicketHolder peer, @Nullable Verdict verdict) {
         if (verdict instanceof Refused refused && authentication.isRequired()) {

@@ -72,7 +72,7 @@ public interface Transport extends AutoCloseable {
         /** Called for each valid Raft message from a peer. */
         void onMessage(Message message);
 
-        /** Called for each valid call from a peer, such as a forwarded write or a snapshot chunk. */
+        /** Called for each valid non-Raft message from a peer, such as a forwarded write or a snapshot chunk. */
         void onCall(long peer, Call call);
 
         /** Called when the connection for Raft messages to a peer is established. */
@@ -84,12 +84,15 @@ public interface Transport extends AutoCloseable {
          */
         void onDisconnected(long peer, DisconnectReason reason);
 
-        /** Called when the connection for calls and snapshots to a peer is established. */
+        /**
+         * Called when the connection that carries non-Raft traffic to a peer, such as forwarded writes and snapshots,
+         * is established.
+         */
         default void onCallsConnected(long peer) {}
 
         /**
-         * Called when the connection for calls and snapshots to a peer has closed. The outcome of calls in flight is
-         * then unknown.
+         * Called when the connection that carries non-Raft traffic to a peer has closed. The outcome of unanswered
+         * requests on it, such as forwarded writes, is then unknown.
          */
         default void onCallsDisconnected(long peer, DisconnectReason reason) {}
 

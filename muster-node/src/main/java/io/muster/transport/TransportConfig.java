@@ -32,7 +32,7 @@ public record TransportConfig(
         }
     }
 
-    /** Creates a configuration without ticket-based authentication. */
+    /** Creates a configuration in which peers present no credentials beyond TLS, such as JWTs. */
     public TransportConfig(
             String host,
             int port,

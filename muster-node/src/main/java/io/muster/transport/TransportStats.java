@@ -12,23 +12,23 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TransportStats {
     /** The traffic and error counters of a transport. Disconnects are counted separately, by reason. */
     public enum Counter {
-        /** Connections that were accepted. */
+        /** The number of inbound connections accepted. */
         ACCEPTED,
-        /** Outbound connection attempts. */
+        /** The number of outbound connection attempts. */
         DIALLED,
-        /** Successful handshakes. */
+        /** The number of connections whose handshake succeeded. */
         ESTABLISHED,
-        /** Raft messages received. */
+        /** The number of Raft messages received. */
         MESSAGES_IN,
-        /** Raft messages queued for sending. */
+        /** The number of Raft messages queued for sending. */
         MESSAGES_OUT,
         /** The number of non-Raft messages received, such as forwarded writes and snapshot chunks. */
         CALLS_IN,
         /** The number of non-Raft messages queued for sending, such as forwarded writes and snapshot chunks. */
         CALLS_OUT,
-        /** Bytes read. */
+        /** The number of bytes read from all connections. */
         BYTES_IN,
-        /** Bytes written. */
+        /** The number of bytes written to all connections. */
         BYTES_OUT,
         /** The number of socket write calls. */
         WRITES,
@@ -40,7 +40,7 @@ public final class TransportStats {
         DROPPED_TOO_LARGE,
         /** Times that reading from a connection was paused because the memory for large frames was exhausted. */
         PAUSED,
-        /** Sockets that could not be closed in an orderly way. */
+        /** The number of sockets that could not be closed in an orderly way. */
         CLOSE_FAILURES,
         /** Failures to accept a connection, such as for lack of file descriptors. */
         ACCEPT_FAILURES

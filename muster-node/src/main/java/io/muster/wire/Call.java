@@ -7,7 +7,7 @@ import io.muster.raft.SnapshotMark;
 /** A node-to-node message other than a Raft message: a forwarded write, its reply, or part of a snapshot transfer. */
 public sealed interface Call
         permits Call.Propose, Call.Reply, Call.SnapshotAsk, Call.SnapshotHeld, Call.SnapshotPiece, DirectCall {
-    /** Returns the id of the group that the call concerns. */
+    /** Returns the id of the Raft group that this message concerns. */
     int group();
 
     /** Returns the id of the call, which is unique on the requesting node until that node restarts. */
@@ -42,11 +42,14 @@ public sealed interface Call
      * @param payload the encoded result, or the reason for the failure
      */
     record Reply(int group, long token, int outcome, long index, Payload payload) implements Call {
-        /** The write was applied, and the payload is its result. */
+        /** The outcome code of a forwarded write that was applied. The reply's payload is the write's result. */
         public static final int APPLIED = 0;
-        /** The write was rejected and will never be applied. */
+        /** The outcome code of a forwarded write that was rejected and will never be applied. */
         public static final int REFUSED = 1;
-        /** The outcome is unknown, because the entry may have been appended to the log. */
+        /**
+         * The outcome code of a forwarded write that may or may not take effect, because it may have been appended to
+         * the log.
+         */
         public static final int UNKNOWN = 2;
 
         /** Checks that the outcome is one of this record's constants and that the log index is not negative. */
@@ -87,7 +90,10 @@ public sealed interface Call
             return new SnapshotAsk(group, token, new EntryId(least, 0), 0, 1);
         }
 
-        /** Returns whether this is a {@link #newest} query instead of a request for a chunk. */
+        /**
+         * Returns true if this request asks a node to identify its newest snapshot, and false if it asks for a snapshot
+         * chunk.
+         */
         public boolean seeks() {
             return last.term() == 0;
         }

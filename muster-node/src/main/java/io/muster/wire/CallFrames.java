@@ -88,7 +88,10 @@ final class CallFrames {
         }
     }
 
-    /** Decodes a call from a frame whose header has been checked, and consumes the whole frame. */
+    /**
+     * Decodes a non-Raft message, such as a forwarded write, from a frame whose header has been checked. Consumes the
+     * whole frame.
+     */
     static Call decode(FrameKind kind, ByteBuffer frame) {
         int group = FrameCodec.groupOf(frame);
         FrameCodec.skipToFields(frame);

@@ -75,7 +75,10 @@ public sealed interface DirectCall extends Call {
      * @param payload the handler's result, or an error message
      */
     record Response(long token, int status, Payload payload) implements DirectCall {
-        /** The status of a successful request. The payload is the handler's result. */
+        /**
+         * The response status that means that the receiving node processed the request successfully. The payload is the
+         * result.
+         */
         public static final int OK = 0;
 
         /** The response status that means that the receiving node has no handler for the request's topic. */

@@ -48,7 +48,7 @@ public final class FrameCodec {
         return MessageFrames.sizeOf(message);
     }
 
-    /** Returns the size of a call's frame, with its length prefix. */
+    /** Returns the size in bytes of the frame for a non-Raft message, including the length prefix. */
     public static int sizeOf(Call call) {
         return CallFrames.sizeOf(call);
     }
@@ -107,7 +107,8 @@ public final class FrameCodec {
     }
 
     /**
-     * Decodes and consumes the call frame that fills a buffer.
+     * Decodes a non-Raft message, such as a forwarded write, from a buffer that holds exactly one frame. Consumes the
+     * frame.
      *
      * @throws FrameException if it is not exactly one valid call frame
      */

@@ -18,7 +18,7 @@ public final class FrameException extends RuntimeException {
         MISPLACED_KIND,
         /** A checksum does not match. */
         CHECKSUM,
-        /** The term is higher than any correct peer can have reached. */
+        /** The frame carries a Raft term higher than any correct peer can have reached. */
         ABSURD_TERM,
         /** A field has a value outside its range. */
         BAD_VALUE,
@@ -42,7 +42,7 @@ public final class FrameException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** Returns the kind of fault. */
+    /** Returns why the frame is invalid. */
     public Reason reason() {
         return reason;
     }

@@ -18,8 +18,8 @@ public enum FrameKind {
     /** Answers {@link #PING}. Header: the timestamp of the ping. */
     PONG(0x05, Family.LINK, Body.NONE, 8),
     /**
-     * Carries a node's authentication {@link Tickets}, before the hello frame and after each renewal. Sent only if both
-     * nodes agreed to it during the TLS handshake.
+     * Carries a node's credentials, such as JWTs, before its handshake message and whenever they are renewed. Sent only
+     * if both nodes agreed to it during the TLS handshake.
      */
     TICKETS(0x06, Family.HANDSHAKE, Body.BYTES),
     /** Replicates entries. Header: request id, previous index, previous term, commit index, count. Body: records. */
@@ -125,7 +125,7 @@ public enum FrameKind {
         NONE,
         /** The frame's body is a MessagePack map. */
         MAP,
-        /** Opaque bytes, whose checksum is in the frame header. */
+        /** The frame's body is opaque bytes, whose checksum is in the frame header. */
         BYTES,
         /** The frame's body is a sequence of log entries, each encoded as a record with its own checksum. */
         RECORDS

@@ -47,7 +47,8 @@ public record HandshakeInfo(
         boolean requests,
         long clockMillis) {
     /**
-     * The maximum number of supported command types that a node reports, limited by the size of the handshake frame.
+     * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
+     * in the handshake frame.
      */
     public static final int COMMANDS_MAX = 350;
 
@@ -69,14 +70,20 @@ public record HandshakeInfo(
         LEARNER(1),
         /** The node asks to join, and to become a voter once it has caught up. */
         VOTER(2),
-        /** The node has lost its data and asks to be readmitted. Until then it neither votes nor leads. */
+        /**
+         * The node is a member that has lost its data and asks to rejoin. It neither votes nor leads until the leader
+         * accepts it back.
+         */
         AGAIN(3),
         /**
          * The node asks to join as a learner. It never had a log, but a peer treats it as a member that has lost its
          * data, so it neither votes nor leads until it is admitted.
          */
         LEARNER_ANEW(4),
-        /** Like {@link #LEARNER_ANEW}, but the node asks to become a voter once it has caught up. */
+        /**
+         * The node asks to join, and to become a voter once it has caught up. As with {@link #LEARNER_ANEW}, it never
+         * had a log, but a peer treats it as a member that has lost its data.
+         */
         VOTER_ANEW(5);
 
         private final int code;
@@ -89,7 +96,10 @@ public record HandshakeInfo(
             return code;
         }
 
-        /** Returns whether the node must neither vote nor lead until the leader admits or readmits it. */
+        /**
+         * Returns whether the node counts as a member that has lost its data. Such a node must neither vote nor lead
+         * until the leader accepts it into the cluster.
+         */
         public boolean again() {
             return this == AGAIN || anew();
         }
@@ -103,8 +113,8 @@ public record HandshakeInfo(
         }
 
         /**
-         * Returns whether the node asks to join as a new member. False for an existing member, even one that asks to be
-         * readmitted after losing its data.
+         * Returns whether the node asks to join as a new member. Returns false for an existing member, even one that
+         * has lost its data.
          */
         public boolean joins() {
             return this == LEARNER || this == VOTER || anew();

@@ -35,11 +35,16 @@ public record Hello(
         long electionMillis,
         long schema,
         HandshakeInfo info) {
-    /** The {@code lane} value of a connection for Raft messages. */
+    /** The connection type code, sent in the handshake, of a connection for Raft messages. */
     public static final int CONTROL = 0;
-    /** The {@code lane} value of a connection for forwarded calls and snapshots. */
+    /**
+     * The connection type code, sent in the handshake, of a connection for forwarded writes, snapshots and other
+     * non-Raft traffic.
+     */
     public static final int BULK = 1;
-    /** The {@code lane} value of a connection that only asks which node listens at an address. */
+    /**
+     * The connection type code, sent in the handshake, of a connection that only asks which node listens at an address.
+     */
     public static final int PROBE = 2;
     /** The maximum length of a node id or cluster name, in characters. */
     public static final int NAME_MAX = 255;

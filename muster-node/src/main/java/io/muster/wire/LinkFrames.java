@@ -9,9 +9,9 @@ import java.util.Arrays;
 public final class LinkFrames {
     /** The size of a ping or pong frame. */
     public static final int PING_BYTES = FrameKind.PING.headerBytes();
-    /** The maximum size of the message in a goodbye frame, in bytes. */
+    /** The maximum size in bytes of the text that tells a peer why its connection is closing. */
     public static final int GOODBYE_TEXT_MAX = 512;
-    /** The maximum size of a goodbye frame. */
+    /** The maximum size in bytes of a goodbye frame, which tells the peer why a connection is closing. */
     public static final int GOODBYE_BYTES_MAX = FrameKind.GOODBYE.headerBytes() + GOODBYE_TEXT_MAX;
 
     private LinkFrames() {}
@@ -65,9 +65,9 @@ public final class LinkFrames {
     public record Goodbye(int code, String text) {}
 
     /**
-     * Writes a goodbye at the position of a buffer.
+     * Writes a goodbye frame, which tells the peer why the connection is closing, at the buffer's position.
      *
-     * @param goodbye reason; a longer text is cut
+     * @param goodbye the reason; its text is truncated to {@code GOODBYE_TEXT_MAX} bytes
      * @param target big-endian buffer with {@link #GOODBYE_BYTES_MAX} left
      */
     public static void putGoodbye(Goodbye goodbye, ByteBuffer target) {

@@ -51,7 +51,7 @@ class AuthenticatorChainTest {
     }
 
     @Test
-    void anAuthenticatorThatReturnsNullFailsWithAWarning() {
+    void authenticationFailsWithAWarningIfAnAuthenticatorReturnsNull() {
         AuthenticatorChain chain = chain(peer -> null);
         assertThrows(CompletionException.class, () -> chain.authenticate(NONE).join());
         assertTrue(chain.warning().contains("returned null"), chain.warning());

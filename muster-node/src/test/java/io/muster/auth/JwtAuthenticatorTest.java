@@ -101,7 +101,7 @@ class JwtAuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"t7", "account", "n2"})
-    void aTokenIsRefusedOnceTheRevocationFileListsItsIdSubjectOrNode(String name) throws Exception {
+    void aTokenIsRefusedOnceTheRevocationFileListsItsIdOrItsSubjectOrItsNode(String name) throws Exception {
         keys.put(JWT + "subject", "account");
         file("revoked-file", "");
         assertInstanceOf(Accepted.class, check("'exp':200,'sub':'account','jti':'t7'"));
@@ -128,7 +128,7 @@ class JwtAuthenticatorTest {
 
     @Test
     @Tag("deep")
-    void aNodeKnowsItsClaimsAtStartupAndReloadsItsTokenAndRevocationFiles() throws Exception {
+    void aRunningNodePicksUpChangesToItsTokenFileAndItsRevocationFile() throws Exception {
         keys.put("muster.auth.secret", SECRET);
         file("revoked-file", "");
         try (MusterNode node = start()) {

@@ -127,7 +127,7 @@ class ApplicationTypesTest {
     }
 
     @Test
-    void aValueThatItsConstructorConvertsIsNotConvertedAgainWhenDecoded() {
+    void decodingDoesNotApplyAConstructorsUnitConversionASecondTime() {
         assertEquals("{\"cents\":300,\"currency\":\"EUR\"}", survives(Money.class, new Money("EUR", 3)));
     }
 

@@ -130,7 +130,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void classesWithoutAUsableConstructorAreReported() {
+    void aClassThatTheDecoderCannotInstantiateIsReportedAsUnsupported() {
         single(NoDefault.class, Kind.NO_CONSTRUCTOR, "NoDefault");
         single(Inner.class, Kind.NO_CONSTRUCTOR, "Inner");
         assertEquals("Make it static", advice(Inner.class));
@@ -152,7 +152,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void twoSubtypesOrFieldsWithTheSameNameAreReported() {
+    void twoSubtypesOrFieldsWithTheSameNameAreReportedAsDuplicates() {
         single(Animal.class, Kind.DUPLICATE_SIMPLE_NAME, "Animal");
         single(Child.class, Kind.DUPLICATE_SIMPLE_NAME, "Child");
     }
@@ -175,7 +175,7 @@ class CodecProblemsTest {
     }
 
     @Test
-    void anInfinitelyExpandingGenericTypeIsReported() {
+    void anInfinitelyExpandingGenericTypeIsReportedAsUnsupported() {
         List<String> problems = problems(new TypeOf<Grow<String>>() {}.type());
         assertTrue(problems.size() == 1 && problems.get(0).startsWith("OPEN_TYPE"), problems.toString());
     }

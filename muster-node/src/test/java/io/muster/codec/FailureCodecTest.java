@@ -126,7 +126,7 @@ class FailureCodecTest {
     }
 
     @Test
-    void theSubclassesOfADeclaredSealedExceptionAreRebuilt() {
+    void subclassesOfADeclaredSealedExceptionDecodeToTheirOriginalClasses() {
         FailureCodec codec = codec(Rejected.class);
         assertEquals(9, through(codec, new TooLarge("big").limit(9)).limit, "fields are set afterwards");
         assertEquals("too late", through(codec, new TooLate()).getMessage());

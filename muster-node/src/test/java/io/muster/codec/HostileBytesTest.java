@@ -223,7 +223,7 @@ class HostileBytesTest {
 
     @Test
     @Tag("deep")
-    void corruptValuesThrowOnlyMalformedValueException() {
+    void decodingCorruptBytesThrowsOnlyMalformedValueException() {
         SplittableRandom random = new SplittableRandom(7);
         RandomValues values = new RandomValues(random);
         TypeCodec<RandomValues.Everything> codec = Samples.codec(RandomValues.Everything.class);

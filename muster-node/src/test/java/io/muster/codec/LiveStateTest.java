@@ -224,7 +224,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aValueNestedAsDeeplyAsAnArgumentMayBeCanBeSavedInASnapshot() {
+    void aSnapshotHasTheSameNestingLimitAsAMethodArgument() {
         class Deep {
             Samples.@Nullable Chain chain;
         }

@@ -170,7 +170,7 @@ class ObjectStateTest {
     }
 
     @Test
-    void twoStateFieldsWithEqualSimpleClassAndFieldNamesAreReportedAsDuplicates() {
+    void twoFieldsWithTheSameNameInEquallyNamedClassesAreReportedAsDuplicates() {
         CodecProblem problem = state(Same.class).problems().get(0);
         assertEquals(Kind.DUPLICATE_SIMPLE_NAME, problem.kind());
         assertEquals("Same.value", problem.path());

@@ -228,7 +228,7 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void rejectsALoneSurrogateAtAnyPosition() {
+    void encodingAStringFailsIfItHasALoneSurrogateAtAnyPosition() {
         for (String text : new String[] {"\ud800", "a\ud800b", "\udc00", "\udc00\ud800", "ok\ud83d"}) {
             NotEncodableException e = assertThrows(NotEncodableException.class, () -> new Packer().string(text));
             assertTrue(e.reason().contains("lone surrogate"), e.reason());

@@ -132,7 +132,7 @@ class RenameTest {
     }
 
     @Test
-    void replacingAFieldBreaksSnapshotRestoreUnlessTheOldOneIsMarkedDropped() {
+    void aSnapshotFailsToLoadIfAFieldWasReplacedWithoutADroppedAnnotation() {
         Old.Till till = new Old.Till();
         byte[] snapshot = saved(state(till).of(till));
         New.Careless careless = new New.Careless();
@@ -149,7 +149,7 @@ class RenameTest {
     }
 
     @Test
-    void replacingARecordComponentBreaksDecodingUnlessTheOldOneIsMarkedDropped() {
+    void oldDataFailsToDecodeIfARecordComponentWasReplacedWithoutADroppedAnnotation() {
         record Careless(int amount, Old.Color color) {}
         @Dropped("sum")
         record Deliberate(int fee, Old.Color color) {}

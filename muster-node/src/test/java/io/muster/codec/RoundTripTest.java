@@ -374,7 +374,7 @@ class RoundTripTest {
     }
 
     @Test
-    void aValueOfTheWrongClassIsRejectedWithItsPath() {
+    void encodingFailsIfAListElementIsNotOfTheDeclaredElementType() {
         record Names(List<String> names) {}
         @SuppressWarnings({"unchecked", "rawtypes"})
         List<String> polluted = (List) List.of(1);

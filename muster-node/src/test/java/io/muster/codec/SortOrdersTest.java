@@ -65,7 +65,7 @@ class SortOrdersTest {
     }
 
     @Test
-    void aComparatorThatWouldBeLostIsRejectedAndNamedInTheError() {
+    void encodingFailsAndNamesTheComparatorIfDecodingCouldNotRestoreIt() {
         assertRefused(
                 new Bids(filled(new TreeSet<>(Comparator.reverseOrder()))),
                 "Bids.values: a TreeSet with the comparator Comparator.reverseOrder()");

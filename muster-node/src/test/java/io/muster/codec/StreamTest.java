@@ -92,7 +92,7 @@ class StreamTest {
     }
 
     @Test
-    void anOverstatedLengthIsRejectedWithoutALargeAllocation() {
+    void aDeclaredLengthLongerThanTheStreamIsRejectedWithoutALargeAllocation() {
         for (int format : new int[] {0xc6, 0xdb, 0xdd, 0xdf}) {
             byte[] lie = {(byte) format, 0x03, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1, 2, 3};
             Allocation.bounded(lie.length, () -> {
@@ -109,7 +109,7 @@ class StreamTest {
     }
 
     @Test
-    void aStreamFailureIsNotReportedAsAnInvalidValue() {
+    void aStreamErrorWhileEncodingOrDecodingIsThrownAsUncheckedIoException() {
         IOException planted = new IOException("planted");
         TypeCodec<List<String>> codec = new Samples.TypeOf<List<String>>() {}.codec();
         List<String> value = new ArrayList<>();

@@ -55,7 +55,7 @@ class DiscoverySourceTest {
     }
 
     @Test
-    void reportsTheFailuresOfACustomDiscovery() {
+    void aFailedCustomDiscoveryIsCountedAndItsCauseIsReported() {
         Map<String, PeerDiscovery> failing = Map.of(
                 "returned null", self -> null,
                 "element 1: 'h2' is not an address", self -> List.of("h1:1", "h2"),

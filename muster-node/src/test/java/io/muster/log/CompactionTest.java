@@ -240,7 +240,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aLogOnAFullDiskContinuesWithRecycledSegments() {
+    void aLogOnAFullDiskStaysWritableByReusingCompactedSegmentFiles() {
         SegmentedLog log = longLog();
         device.failWith((op, name) -> {
             if (op == CrashDevice.Op.CREATE) {

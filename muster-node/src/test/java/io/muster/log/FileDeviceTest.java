@@ -139,7 +139,7 @@ final class FileDeviceTest {
     }
 
     @Test
-    void ioErrorsNameThePath() {
+    void theErrorForAMissingFileContainsItsPath() {
         for (org.junit.jupiter.api.function.Executable refused : List.<org.junit.jupiter.api.function.Executable>of(
                 () -> device().open("gone"),
                 () -> device().delete("gone"),

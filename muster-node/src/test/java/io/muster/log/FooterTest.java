@@ -153,7 +153,7 @@ final class FooterTest {
     /** A leader may count these entries towards a quorum, so the node must verify them before it reports them. */
     @Test
     @Tag("S7")
-    void segmentsWithUncommittedEntriesAreReadAtStartup() {
+    void startupVerifiesASegmentWithUncommittedEntriesInsteadOfTrustingItsFooter() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(
                 new Write.Append(2, 1, Logs.entries(1, 2, 1, 700)),
@@ -303,7 +303,7 @@ final class FooterTest {
 
     /** The file keeps its old bytes, but its header describes a new segment with a new salt. */
     @Test
-    void theOldFooterOfARecycledFileIsIgnored() {
+    void aReusedSegmentFileIgnoresTheFooterLeftByItsPreviousUse() {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));

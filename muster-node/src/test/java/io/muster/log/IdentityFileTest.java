@@ -117,7 +117,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void repeatedClusterIdChangesKeepTheOriginalAndTheMostRecentFormerIds() {
+    void aFullHistoryOfClusterIdsKeepsTheFirstIdAndTheNewestOnes() {
         IdentityFile file = open(device, Logs.OWNER, 1);
         UUID first = file.identity().clusterId();
         for (int cluster = 1; cluster <= 80; cluster++) {
@@ -228,7 +228,7 @@ final class IdentityFileTest {
     }
 
     @Test
-    void invalidNodeIdsAndKeysAreRejected() {
+    void anEmptyOrOverlongNodeIdOrAZeroIdHashIsRejected() {
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "", 1));
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "x".repeat(256), 1));
         assertThrows(IllegalArgumentException.class, () -> new LogOwner(new UUID(1, 2), "n1", 0));

@@ -232,7 +232,7 @@ final class LogFailureTest {
     }
 
     @Test
-    void corruptionFoundByAReadIsLocatedAndStopsTheLog() {
+    void aReadOfACorruptEntryReportsItsFileOffsetAndStopsTheLog() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 2)));
         log.force();

@@ -247,7 +247,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void theCleanStopFlagIsClearedBeforeTheFirstWrite() {
+    void openingTheLogDurablyClearsTheCleanShutdownFlag() {
         Logs.open(device).close();
         assertTrue(IdentityFile.peek(device).orElseThrow().cleanStop());
         byte[] before = device.bytes(IdentityFile.NAME).clone();

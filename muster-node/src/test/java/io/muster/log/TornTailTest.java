@@ -125,7 +125,7 @@ final class TornTailTest {
 
     @Test
     @Tag("MU63")
-    void aFlippedBitInTheLastBatchDiscardsThatBatch() {
+    void recoveryDiscardsTheLastBatchIfOneOfItsBitsIsFlipped() {
         byte[] whole = device.bytes(SEGMENT);
         int from = start(4);
         int end = payloadEnd(whole, from);
@@ -141,7 +141,7 @@ final class TornTailTest {
     }
 
     @Test
-    void aGarbageTailInTheLastBatchIsTruncated() {
+    void recoveryDiscardsTheLastBatchIfItEndsInGarbage() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = start(4); at < payloadEnd(whole, start(4)); at += 7) {
             byte[] corrupted = whole.clone();

@@ -49,7 +49,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void everyFlippedBitIsDetectedAndLocated() {
+    void anyFlippedBitInASnapshotIsReportedWithItsApproximateOffset() {
         for (int at = 0; at < intact.length; at++) {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] bytes = intact.clone();
@@ -70,7 +70,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    void aMisplacedChunkIsDetected() {
+    void aSnapshotChunkFromAnotherOffsetOrAnotherSnapshotIsReportedAsDamage() {
         int first = 64 + mark(10).members().size();
         int second = first + 4 + CHUNK;
         byte[] swapped = intact.clone();

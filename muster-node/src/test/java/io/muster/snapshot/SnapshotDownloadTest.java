@@ -181,7 +181,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void aChunkSizeWindowRateOrTimeoutOfZeroIsRejected() {
+    void everyFlowControlSettingOfADownloadRejectsZero() {
         assertThrows(IllegalArgumentException.class, () -> new Pace(0, 1, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 0, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Pace(1, 1, 0, 1));

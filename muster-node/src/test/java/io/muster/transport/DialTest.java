@@ -134,7 +134,7 @@ class DialTest {
     }
 
     @Test
-    void triesTheAddressesOfANameInTurn() {
+    void aNodeTriesTheNextIpAddressOfAHostNameIfTheFirstIsUnreachable() {
         Loopback.assume(9);
         Resolver resolver =
                 host -> List.of(InetAddress.getByAddress(new byte[] {127, 0, 0, 9}), InetAddress.getLoopbackAddress());
@@ -182,7 +182,7 @@ class DialTest {
     }
 
     @Test
-    void aNodeLearnsTheNodeIdAtAnUnnamedAddressByConnectingToIt() {
+    void aNodeGivenOnlyAHostAndPortLearnsThePeersNodeIdByConnecting() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(
@@ -203,7 +203,7 @@ class DialTest {
 
     /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
-    void eachPeerListUpdateAsksAnUnnamedAddressForItsNodeIdAgain() {
+    void settingThePeerListAgainRepeatsTheNodeIdQueryToAPeerListedOnlyByAddress() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));
@@ -214,7 +214,7 @@ class DialTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterRefusesAConnectionThatAsksForItsIdentity() {
+    void aNodeRefusesANodeIdQueryFromAnotherCluster() {
         Member n1 = transports.start("n1");
         Member other = transports.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", LoopbackTransports.CLUSTER, "other", 1, 0)),
@@ -225,7 +225,7 @@ class DialTest {
     }
 
     @Test
-    void aNodeWithoutAClusterIdCanIdentifyAMemberButNotConnectAsItsPeer() {
+    void aNodeWithoutAClusterIdLearnsAMembersNodeIdButIsRefusedAsAPeer() {
         Member n1 = transports.start("n1");
         Member fresh = transports.start(
                 TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", ClusterId.UNKNOWN, "test", 1, 0)),

@@ -102,7 +102,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aConnectionIsRefusedIfTheWrongNodeOfAPairOpensIt() {
+    void aConnectionOpenedByTheNodeWithTheLargerIdHashIsRefused() {
         assertTrue(NodeKey.of("n7") > NodeKey.of("n1"), "chosen so");
         assertRefused(greeting("n7").hello(), DisconnectReason.WRONG_DIRECTION, "'n7'");
     }
@@ -124,7 +124,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aHelloAddressedToAnotherNodeIsRefused() {
+    void aHandshakeAddressedToAnotherNodeIsRefused() {
         Hello other = greeting("n2").expects("n7").hello();
         assertRefused(other, DisconnectReason.WRONG_NODE, "'n7'", "'n1'");
     }
@@ -148,7 +148,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aProcessReplacedByAnotherWithItsNodeIdIsRefusedWhileThatOneIsConnected() {
+    void anOldProcessCannotReconnectWhileANewerOneWithTheSameNodeIdIsConnected() {
         try (RawClient first = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 11))) {
             transports.until(() -> first.heard(FrameKind.HELLO_OK), "the first one is in");
             RawClient second = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 22));
@@ -175,7 +175,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aHandshakeResponseInPlaceOfAHelloIsRefused() {
+    void aConnectionThatOpensWithAHandshakeResponseIsRefused() {
         try (RawClient client = RawClient.connect(n1).magic()) {
             client.say(HelloCodec.encode(hello(), FrameKind.HELLO_OK));
             transports.until(client::isEnded, "closed");

@@ -74,7 +74,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void anUnknownPreambleVersionClosesTheConnection() {
+    void aConnectionIsClosedIfItsMagicPrefixHasAnUnknownVersion() {
         assertClosed(RawClient.connect(n1).say("MUSTER\0\2"), DisconnectReason.BAD_MAGIC, false);
     }
 
@@ -180,7 +180,7 @@ class HostileConnectionsTest {
     }
 
     @Test
-    void framesAfterAGoodbyeAreIgnored() {
+    void framesAreIgnoredAfterThePeerAnnouncesThatItIsClosing() {
         RawClient n2 = joined(Hello.CONTROL);
         ByteBuffer goodbye = ByteBuffer.allocate(LinkFrames.GOODBYE_BYTES_MAX);
         LinkFrames.putGoodbye(new LinkFrames.Goodbye(DisconnectReason.STOPPING.code(), "stops"), goodbye);

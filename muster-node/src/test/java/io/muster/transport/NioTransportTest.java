@@ -50,7 +50,7 @@ class NioTransportTest {
     }
 
     @Test
-    void deliversEveryKindOfMessageAndCall() {
+    void theTransportDeliversEveryKindOfRaftAndNonRaftMessage() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         transports.connectAll();
@@ -128,7 +128,7 @@ class NioTransportTest {
     }
 
     @Test
-    void idleConnectionsStayAliveByPings() {
+    void pingsKeepIdleConnectionsOpen() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         transports.connectAll();
@@ -276,7 +276,7 @@ class NioTransportTest {
     }
 
     @Test
-    void aRestartedPeersNewConnectionClosesAllItsOldConnections() {
+    void aPeersOldConnectionsAreClosedWhenItRestartsAndReconnects() {
         Member n1 = transports.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         long n2 = NodeKey.of("n2");

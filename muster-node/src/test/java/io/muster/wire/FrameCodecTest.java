@@ -111,7 +111,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void everyFlippedBitIsRejected() {
+    void aFrameWithAnySingleBitFlippedIsRejected() {
         Samples.frames().forEach((name, frame) -> {
             for (int bit = 0; bit < frame.length * 8; bit++) {
                 byte[] flipped = frame.clone();
@@ -144,7 +144,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void anImplausiblyHighTermIsRefused() {
+    void aFrameWithAnImplausiblyHighRaftTermIsRejected() {
         for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 53) + 1, -1}) {
             byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1));
             assertReason(FrameException.Reason.ABSURD_TERM, () -> Samples.decode(frame));
@@ -234,7 +234,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aPingWithAGroupIdIsRejected() {
+    void aPingFrameWithANonzeroGroupIdIsRejected() {
         byte[] ping = Samples.frame("ping");
         ping[11] = 1; // the last byte of the group
         Samples.reseal(ping);

@@ -60,7 +60,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void aHelloWithHugeLengthsOrDeepNestingIsRejected() throws IOException {
+    void aHandshakeMessageWithHugeLengthsOrDeepNestingIsRejected() throws IOException {
         assertBadHello(new byte[] {(byte) 0xDF, 0x7F, -1, -1, -1});
         assertBadHello(new byte[] {(byte) 0xDF, -1, -1, -1, -1});
         assertBadHello(new byte[] {(byte) 0x81, (byte) 0xDB, 0x7F, -1, -1, -1});

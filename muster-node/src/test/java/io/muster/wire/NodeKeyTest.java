@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeKeyTest {
     @Test
-    void theKeyIsAStableHashOfTheNodeId() {
+    void knownNodeIdsHashToTheExpectedNumericKeys() {
         // Computed with sha256sum; the digest of n3 begins with 87, whose top bit goes.
         assertEquals(0x676B8BB84CE7267DL, NodeKey.of("n1"));
         assertEquals(0x0480A93D2E9B094BL, NodeKey.of("n2"));
