@@ -15,6 +15,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Added {
-    /** {@return the version of the built-in service that introduced the annotated record component or type} */
+    /** {@return the version of the service's command set that introduced the annotated record component or type} */
     int level();
 }

@@ -110,7 +110,7 @@ final class Containers {
     /**
      * A supported collection or map type: how to create it, whether it keeps an order, and whether it allows nulls.
      *
-     * @param make creates an empty collection or map with the given comparator, which may be null
+     * @param make creates an empty collection or map; a sorted one uses the given comparator, which may be null
      * @param type the class of the created container
      */
     record Kind<C>(

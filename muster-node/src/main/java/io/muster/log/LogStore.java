@@ -39,7 +39,8 @@ public interface LogStore extends AutoCloseable {
      * @param writes what to write; an empty list does nothing
      * @throws IllegalArgumentException if an entry is larger than this log can hold; nothing was written
      * @throws io.muster.raft.InvariantViolation if a write would leave an index gap, lower the term, cast a second vote
-     *     in a term, truncate committed or compacted entries, or undo a compaction. The log is unusable afterwards
+     *     in a term, truncate compacted entries or those up to the saved commit index, or undo a compaction. The log is
+     *     unusable afterwards
      * @throws LogFullException if another segment is needed and the disk is full. A prefix may have been written.
      *     Nothing else may be written until a retry with the same batch succeeds; the retry resumes after that prefix
      * @throws LogFailedException if storage failed, now or before

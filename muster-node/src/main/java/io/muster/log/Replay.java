@@ -164,8 +164,8 @@ final class Replay {
 
     /**
      * Replays a log record that precedes the newest checkpoint (the saved state of all groups). The checkpoint already
-     * includes its effect. So for an entry, only its position is recorded, and a hard state is kept only to verify the
-     * checkpoint. Records of removed groups, which the checkpoint omits, are ignored.
+     * includes its effect. So an entry is only indexed, and listed if it is a configuration. A hard state is kept only
+     * to verify the checkpoint. Records of removed groups, which the checkpoint omits, are ignored.
      */
     private void gather(ByteBuffer payload, int at, int batchOffset) {
         int type = RecordFormat.type(payload, at);

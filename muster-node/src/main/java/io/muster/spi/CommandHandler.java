@@ -74,8 +74,8 @@ public interface CommandHandler {
     default void batchApplied(long first, long last, long term) {}
 
     /**
-     * Receives the position of the last entry in this node's stored log at startup. This is the first call on the
-     * thread that applies commands, and is made once.
+     * Receives the position of the last entry in this node's stored log at startup. Called once, before the thread that
+     * applies commands makes any other call to this state machine.
      *
      * <p>The node may have applied the entries up to that position before it restarted. The position differs between
      * replicas, so it must not affect state or results.

@@ -25,7 +25,7 @@ public record LocalNode(
         }
     }
 
-    /** Creates the identity of a node whose cluster id has never changed. */
+    /** Creates the identity of a node whose cluster id has never been replaced by a forced recovery. */
     public LocalNode(String nodeId, ClusterId cluster, String clusterName, long incarnation, long schema) {
         this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
     }

@@ -23,7 +23,7 @@ public final class ContainerContext {
 
     /**
      * The Jakarta Concurrency properties that tell the application server not to start a transaction for a task. Open
-     * Liberty would otherwise start one, and would hold even closed connections until the task ends.
+     * Liberty would otherwise start a local transaction, which holds even closed connections until the task ends.
      */
     private static final Map<String, String> PROPERTIES =
             Map.of("jakarta.enterprise.concurrent.TRANSACTION", "USE_TRANSACTION_OF_EXECUTION_THREAD");

@@ -39,8 +39,9 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      * @param max the limit on the number of created groups; the command is refused if the limit is reached
      * @param ended the count of group deletions that the sender saw. The command is refused if the count has changed,
      *     so a delayed command cannot recreate a deleted group
-     * @param data the id of each member's data directory, by node key, for members whose id is missing from the Raft
-     *     configuration. A node is an initial member of the new group only if it still has that directory
+     * @param data the id of each member's data directory, by node key. It is used where the Raft configuration of the
+     *     group that replicates this list records no id. A node is an initial member of the new group only if it still
+     *     has that directory
      */
     public record Create(String name, String kind, int max, long ended, Map<Long, Long> data) implements Order {}
 

@@ -149,8 +149,8 @@ public record NodeMetadata(
      * opposed to an earlier directory that was lost.
      *
      * <p>A group's first configuration may record no directory id. The result is then true if the node bootstrapped the
-     * cluster with its current directory. For a group declared at startup, it is also true if the node has finished
-     * joining with that directory.
+     * cluster with its current directory. For a group declared at startup, it is also true if all such groups had
+     * recorded that directory at some startup of the node ({@link #resident}).
      *
      * @param named the directory id in the configuration, or 0
      */

@@ -208,8 +208,9 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns whether this node may act as an initial member of a group, which requires that it still has its original
-     * data directory. {@code named} is the directory id in the group's first configuration. Thread-safe.
+     * Returns whether this node may act as an initial member of a group, which requires that the group's first
+     * configuration refers to this node's current data directory. {@code named} is the directory id in that
+     * configuration. Thread-safe.
      */
     public boolean bootstraps(int group, long named) {
         return metadata.now().refersToThisDirectory(group, named);

@@ -350,7 +350,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Runs a query on the caller's thread under the read lock, so that no entry is applied meanwhile.
      *
      * @param nanos the maximum time to wait for the read lock
-     * @throws ReadTimeoutException if the lock was held for applying entries during the whole wait
+     * @throws ReadTimeoutException if the lock was held for changing the state during the whole wait
      * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {

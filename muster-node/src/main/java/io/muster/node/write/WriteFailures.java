@@ -29,8 +29,8 @@ final class WriteFailures {
 
     /**
      * Remembers {@code refusal} if it reports a storage failure, such as a full disk. If a currently pending write
-     * times out for lack of a leader, that failure is reported as the likely cause. {@code newestOrder} is the sequence
-     * number of the most recent write.
+     * times out for lack of a leader, that failure is reported as the likely cause. {@code newestOrder} is the most
+     * recent write's position in the order of arrival, {@link WriteCall#order}.
      */
     void onRefusal(MusterException refusal, long newestOrder) {
         if (refusal instanceof StorageException failure) {
