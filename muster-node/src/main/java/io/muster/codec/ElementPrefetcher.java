@@ -56,7 +56,7 @@ final class ElementPrefetcher {
         return count;
     }
 
-    /** Records where the next element or map entry begins in the output, so that {@link #sort} can reorder it. */
+    /** Records the offset in {@code out} of the next encoded element, so that {@link #sort} can move its bytes. */
     void begin(Packer out) {
         if (begun < begins.length) {
             begins[begun++] = out.size();

@@ -124,8 +124,8 @@ public final class KeyDeclarations {
         }
 
         /**
-         * Makes the configuration key take its value from the given accessor of {@link MusterConfig}. Looking up the
-         * key then always gives the same value as calling the accessor.
+         * Declares that the {@link MusterConfig} record already holds this key's value. Looking up the key calls
+         * {@code accessor} on the record, so the key and the record cannot disagree.
          */
         <U> Builder<U> component(Function<MusterConfig, U> accessor) {
             return new Builder<>(definition, true, (config, key) -> accessor.apply(config));

@@ -86,7 +86,7 @@ final class Groups {
     private @Nullable Group last;
     private int lastId;
 
-    /** Creates the state of an empty log. */
+    /** Creates an empty table of Raft groups, for a log in which no group has stored anything yet. */
     Groups() {}
 
     /**

@@ -261,7 +261,7 @@ final class Administrator implements Administration {
      * <p>The leader may still be processing an earlier, opposite membership change that this node has not seen. A
      * membership request is therefore sent at least once, even if the local status already shows the requested members.
      *
-     * @param earlier whether the same change has begun in other groups
+     * @param earlier true if other groups already began this change, so that a failure may leave it partly done
      */
     private void repeatUntil(
             LocalGroup localGroup,

@@ -462,7 +462,7 @@ final class BackupTest {
     }
 
     @Test
-    void backupOfAnUnsavableGroupFailsBeforeWritingAndNamesTheGroup() {
+    void backupFailsBeforeWritingIfAGroupDoesNotSupportSnapshots() {
         MusterNode node = start(alone("source").handler("raw", (command, context) -> command));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertFails(BackupException.Reason.REFUSED, "group 'raw'", () -> node.administration()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 class PreferenceTest extends WithCluster {
     @Test
-    void nodeConfiguredAsAnObserverVotesButNeverLeads() {
+    void nodeConfiguredNeverToLeadStillVotesButCannotBeMadeLeader() {
         cluster = Cluster.of(directory, 3).with("muster.leadership.preference", "observer");
         cluster.start(0);
         cluster.start(1);

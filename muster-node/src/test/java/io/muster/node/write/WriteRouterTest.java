@@ -220,7 +220,7 @@ class WriteRouterTest {
 
     /** New commands are refused for the whole rolling upgrade, which may take long. */
     @Test
-    void writeRefusedAsUnsupportedByAMemberDoesNotBlockLaterWrites() {
+    void aCommandThatSomeMemberCannotApplyFailsWithoutBlockingLaterWrites() {
         node.meets(3, false, 1);
         WriteRouter calls = forwarder(1);
         calls.leaderIs(1, true, 0);

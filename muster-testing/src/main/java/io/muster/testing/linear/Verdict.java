@@ -25,7 +25,7 @@ public sealed interface Verdict {
      */
     record Violation(String key, List<Operation> prefix, List<Operation> misfits, String explanation)
             implements Verdict {
-        /** Makes immutable copies of {@code prefix} and {@code misfits}. */
+        /** Makes immutable copies of both lists of operations. */
         public Violation {
             prefix = List.copyOf(prefix);
             misfits = List.copyOf(misfits);

@@ -226,7 +226,7 @@ class ReadCheckersTest {
 
     @Test
     @Tag("RD6")
-    void detectsASessionOrLeaseReadServedBeforeTheNodeKnowsTheCommitIndex() {
+    void detectsAReadServedBeforeTheNodeKnowsTheCommitIndex() {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);
