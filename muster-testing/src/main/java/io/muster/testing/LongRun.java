@@ -55,12 +55,10 @@ public final class LongRun {
      * @return the text of the summary table
      */
     public static String run(double hours, long from, Path table, int threads) {
-        LongRun run = new LongRun(hours, from, threads);
-        run.run(table);
-        return run.table();
+        return new LongRun(hours, from, threads).run(table);
     }
 
-    private void run(Path table) {
+    private String run(Path table) {
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             workers.add(Thread.ofPlatform().name("muster-sim-" + i).start(this::work));
@@ -70,12 +68,15 @@ public final class LongRun {
             while (!ended(worker)) {
                 System.out.println(progress());
                 if (++lines % LINES_A_TABLE == 0) {
-                    write(table);
+                    write(table, table());
                 }
             }
         }
-        write(table);
+        // The table includes the elapsed time, so a second rendering could differ from the file.
+        String summary = table();
+        write(table, summary);
         minimise();
+        return summary;
     }
 
     /**
@@ -141,13 +142,13 @@ public final class LongRun {
                 threads);
     }
 
-    private void write(Path table) {
+    private static void write(Path table, String text) {
         try {
             Path directory = table.toAbsolutePath().getParent();
             if (directory != null) {
                 Files.createDirectories(directory);
             }
-            Files.writeString(table, table());
+            Files.writeString(table, text);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the table of the run to " + table, e);
         }
@@ -193,8 +194,7 @@ public final class LongRun {
                 ? Integer.parseInt(arguments[3])
                 : Runtime.getRuntime().availableProcessors();
         LongRun run = new LongRun(Double.parseDouble(arguments[0]), from, threads);
-        run.run(table);
-        System.out.print(run.table());
+        System.out.print(run.run(table));
         System.out.println("table written to " + table);
         if (run.failed() > 0) {
             System.exit(1);
