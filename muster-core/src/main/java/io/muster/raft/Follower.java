@@ -37,7 +37,7 @@ final class Follower implements RoleState {
 
     @Override
     public Role role() {
-        if (!state.votes()) {
+        if (!state.isLocalVoter()) {
             return Role.LEARNER;
         }
         return state.config.witness() ? Role.WITNESS : Role.FOLLOWER;
@@ -83,7 +83,7 @@ final class Follower implements RoleState {
         if (prev.index() < state.log.base().index()) {
             return onOldAppend(message);
         }
-        if (!state.log.holds(prev)) {
+        if (!state.log.containsEntry(prev)) {
             // A rejection depends only on the term being durable, not on any entry.
             state.effects.sendWhenDurable(
                     reply(message, false, prev.index(), state.log.lastAtOrBelow(prev)), state.termSequence());
@@ -131,7 +131,7 @@ final class Follower implements RoleState {
         EntryId last = message.mark().last();
         hear(message.from(), last.index());
         boolean covered = last.index() <= state.commit();
-        if (!covered && !state.log.holds(last)) {
+        if (!covered && !state.log.containsEntry(last)) {
             // Wait until the term is durable: after a crash, the snapshot must not have a later term than the stored
             // one.
             if (state.termSequence() <= state.effects.persisted()) {
@@ -230,7 +230,7 @@ final class Follower implements RoleState {
                 && verified == last
                 && state.commit() == last
                 && state.durability.durableIndex() == last
-                && !state.absent(message.from());
+                && !state.isUnresponsive(message.from());
     }
 
     /**
@@ -279,7 +279,7 @@ final class Follower implements RoleState {
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
         boolean complete = state.log.last().equals(message.last())
                 && state.durability.durableIndex() == message.last().index();
-        return complete && state.votes() && state.mayCampaign() && !state.config.witness()
+        return complete && state.isLocalVoter() && state.mayCampaign() && !state.config.witness()
                 ? Candidate.campaign(state, true)
                 : this;
     }

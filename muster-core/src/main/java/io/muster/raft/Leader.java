@@ -123,7 +123,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onTick() {
-        if (quiescence.lasts()) {
+        if (quiescence.remainsQuiescent()) {
             return this;
         }
         quiescence.end();
@@ -229,10 +229,10 @@ final class Leader implements RoleState {
         if (transfer.underway()) {
             return new Refusal.HandingOver(transfer.target());
         }
-        if (!state.electorate().decidedBy(replication::reaches)) {
+        if (!state.electorate().decidedBy(replication::isReachable)) {
             VoterSet voters = state.electorate().voters();
-            int reachable =
-                    (int) voters.keys().stream().filter(replication::reaches).count();
+            int reachable = (int)
+                    voters.keys().stream().filter(replication::isReachable).count();
             return new Refusal.NoQuorum(reachable, voters.majority());
         }
         boolean idle =

@@ -21,7 +21,7 @@ final class LogTail {
     }
 
     /** Returns whether the entry is in the log or is the last compacted entry. */
-    boolean holds(EntryId entry) {
+    boolean containsEntry(EntryId entry) {
         return terms.holds(entry);
     }
 

@@ -33,7 +33,7 @@ final class Quiescence {
      * Returns whether heartbeats are still suspended and the leader has nothing to do in this tick. Returns false while
      * a storage write is pending, because the leader must notice if its disk hangs.
      */
-    boolean lasts() {
+    boolean remainsQuiescent() {
         return quiescent && state.isQuiescent() && state.durability.unreported() == 0;
     }
 
@@ -149,13 +149,13 @@ final class Quiescence {
 
     private boolean agreed() {
         return allCaughtUp()
-                && replication.peers().stream().allMatch(each -> state.absent(each.peer) || isQuiescent(each))
+                && replication.peers().stream().allMatch(each -> state.isUnresponsive(each.peer) || isQuiescent(each))
                 && state.electorate().decidedBy(voter -> voter == state.config.self() || isQuiescent(voter));
     }
 
     private boolean isQuiescent(long voter) {
         Progress peer = replication.peer(voter);
-        return peer != null && isQuiescent(peer) && !state.absent(voter);
+        return peer != null && isQuiescent(peer) && !state.isUnresponsive(voter);
     }
 
     /** Returns whether all entries are committed and durable, locally and on every reachable peer. */
@@ -168,6 +168,6 @@ final class Quiescence {
                 && !state.config.witness()
                 && !state.electorate().joint()
                 && replication.peers().stream()
-                        .allMatch(each -> state.absent(each.peer) || (!each.probing() && each.match() == last));
+                        .allMatch(each -> state.isUnresponsive(each.peer) || (!each.probing() && each.match() == last));
     }
 }

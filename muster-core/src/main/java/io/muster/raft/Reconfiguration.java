@@ -58,11 +58,11 @@ final class Reconfiguration {
         }
         try {
             Electorate next = state.members().with(changes).electorate();
-            if (!next.decidedBy(replication::reaches)) {
+            if (!next.decidedBy(replication::isReachable)) {
                 // The group could no longer commit anything, not even the end of this change.
                 VoterSet voters = next.voters();
                 long reachable =
-                        voters.keys().stream().filter(replication::reaches).count();
+                        voters.keys().stream().filter(replication::isReachable).count();
                 return new Refusal.NoQuorum((int) reachable, voters.majority());
             }
             for (long voter : next.voters().keys()) {
@@ -96,6 +96,6 @@ final class Reconfiguration {
 
     /** Returns whether a committed configuration has removed this leader from the voters. */
     boolean leaderIsRemoved() {
-        return state.configurations.latestIndex() <= state.commit() && !state.votes();
+        return state.configurations.latestIndex() <= state.commit() && !state.isLocalVoter();
     }
 }

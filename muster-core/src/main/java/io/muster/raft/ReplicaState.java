@@ -130,7 +130,7 @@ final class ReplicaState {
      * Returns whether this replica is a voter in the newest configuration. During joint consensus, both old and new
      * voters count.
      */
-    boolean votes() {
+    boolean isLocalVoter() {
         return electorate().contains(config.self());
     }
 
@@ -148,7 +148,7 @@ final class ReplicaState {
         return wants
                 && !lacks
                 && !disowned
-                && (votes() || configurations.at(commit).electorate().contains(config.self()));
+                && (isLocalVoter() || configurations.at(commit).electorate().contains(config.self()));
     }
 
     /** Returns whether this replica is the only voter. */
@@ -238,7 +238,7 @@ final class ReplicaState {
      * node, resets the log to start after that snapshot. If the snapshot raised the current term, saves the new term.
      */
     void begin() {
-        if (snapshot != null && snapshotIndex() > log.base().index() && !log.holds(snapshot.last())) {
+        if (snapshot != null && snapshotIndex() > log.base().index() && !log.containsEntry(snapshot.last())) {
             startLogAt(snapshot.last());
         }
         if (termUnsaved) {
@@ -290,7 +290,7 @@ final class ReplicaState {
      * nothing unless the snapshot is newer than the current one and the log contains its last entry.
      */
     void hold(SnapshotMark fetched) {
-        if (fetched.last().index() > snapshotIndex() && log.holds(fetched.last())) {
+        if (fetched.last().index() > snapshotIndex() && log.containsEntry(fetched.last())) {
             snapshot = fetched;
         }
     }
@@ -299,7 +299,7 @@ final class ReplicaState {
     void install(SnapshotMark fetched) {
         EntryId last = fetched.last();
         snapshot = fetched;
-        if (log.holds(last)) {
+        if (log.containsEntry(last)) {
             commitTo(last.index());
             return;
         }
@@ -317,7 +317,7 @@ final class ReplicaState {
     }
 
     private void startLogAt(EntryId base) {
-        if (!log.holds(base)) {
+        if (!log.containsEntry(base)) {
             // The divergent log is discarded. The snapshot makes everything up to its last entry durable.
             durability.replaced(base.index());
         }
@@ -401,7 +401,7 @@ final class ReplicaState {
     }
 
     /** Returns whether a peer has been reported unreachable or has not been heard from recently. */
-    boolean absent(long peer) {
+    boolean isUnresponsive(long peer) {
         return unreachable.contains(peer) || !heardPeers.contains(peer);
     }
 

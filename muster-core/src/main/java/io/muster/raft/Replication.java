@@ -84,7 +84,7 @@ final class Replication {
         int bytes = to.probing()
                 ? Math.min(PROBE_BYTES, state.config.limits().appendBytes())
                 : state.config.limits().appendBytes();
-        while (to.maySend() && to.next() <= last && reaches(to.peer)) {
+        while (to.maySend() && to.next() <= last && isReachable(to.peer)) {
             if (to.next() <= state.log.base().index()) {
                 offer(to);
                 return;
@@ -137,7 +137,7 @@ final class Replication {
                 && first.index() > state.log.base().index()
                 && state.log.termAt(first.index()) == first.term()
                 && state.log.termAt(last.index()) == last.term();
-        if (current && to.maySend() && reaches(to.peer)) {
+        if (current && to.maySend() && isReachable(to.peer)) {
             send(to, entries);
         }
         send(to);
@@ -201,7 +201,7 @@ final class Replication {
      */
     private void askAgain(Progress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());
-        if (reaches(from.peer)) {
+        if (isReachable(from.peer)) {
             state.effects.send(new Message.Append(
                     state.config.group(),
                     state.config.self(),
@@ -247,7 +247,7 @@ final class Replication {
     }
 
     /** Returns true unless the connection to the member with the given node key is known to be broken. */
-    boolean reaches(long member) {
+    boolean isReachable(long member) {
         return state.unreachable.isEmpty() || !state.unreachable.contains(member);
     }
 }

@@ -59,7 +59,7 @@ enum JwtAlgorithm {
     /**
      * Returns whether a key can be used with this algorithm: it has the right type, and the required length or curve.
      */
-    boolean fits(Key key) {
+    boolean acceptsKey(Key key) {
         return switch (this) {
             case HS256, HS384, HS512 -> key instanceof SecretKey && key.getEncoded().length * Byte.SIZE >= hashBits;
             case RS256, RS384, RS512 ->
@@ -83,7 +83,7 @@ enum JwtAlgorithm {
 
     /**
      * Returns whether {@code signature} is valid for the {@code signed} bytes. The key must suit this algorithm, as
-     * checked by {@link #fits}.
+     * checked by {@link #acceptsKey}.
      */
     boolean verifies(Key key, byte[] signed, byte[] signature) throws GeneralSecurityException {
         if (key instanceof SecretKey) {

@@ -52,7 +52,7 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
     private static JwtKey of(Key key, @Nullable Object id, @Nullable JwtAlgorithm only)
             throws GeneralSecurityException {
         List<JwtAlgorithm> algorithms = Stream.of(JwtAlgorithm.values())
-                .filter(algorithm -> (only == null || only == algorithm) && algorithm.fits(key))
+                .filter(algorithm -> (only == null || only == algorithm) && algorithm.acceptsKey(key))
                 .toList();
         if (algorithms.isEmpty()) {
             throw new InvalidKeySpecException("an " + key.getAlgorithm() + " key is too short or of the wrong kind;"

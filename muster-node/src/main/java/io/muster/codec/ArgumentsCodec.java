@@ -142,7 +142,7 @@ public final class ArgumentsCodec {
         @Nullable Object[] values = decode(encoded);
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();
         for (int i = 0; i < values.length; i++) {
-            boolean hidden = annotated.get(i) || masks.hides(where, names.get(i), i, values.length);
+            boolean hidden = annotated.get(i) || masks.mustMask(where, names.get(i), i, values.length);
             tree.put(names.get(i), view.tree(parameters.get(i).shape(), values[i], hidden));
         }
         return tree;

@@ -133,8 +133,8 @@ final class CollectionForms {
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
         if (out.sortOrders() == SortOrders.Policy.IGNORE
-                || !SortOrders.sorts(value)
-                || !SortOrders.lost(value, initial, declared, kind)) {
+                || !SortOrders.isSorted(value)
+                || !SortOrders.wouldLoseOrder(value, initial, declared, kind)) {
             return null;
         }
         Class<?> type = kind.sorted()

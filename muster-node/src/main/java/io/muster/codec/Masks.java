@@ -113,7 +113,7 @@ final class Masks {
      * Returns whether an argument must be masked. If its name is unknown and the method's parameter count has changed,
      * every argument is masked, because any of them may be the sensitive one.
      */
-    boolean hides(String method, @Nullable String name, int index, int count) {
+    boolean mustMask(String method, @Nullable String name, int index, int count) {
         String wanted = hash(method);
         boolean described = false;
         boolean sameCount = false;

@@ -77,7 +77,7 @@ final class ObjectShape implements Shape<Object> {
             Members.Member member = members.member(i);
             Shape<?> shape = member.shape();
             if ((shape instanceof CollectionShape || shape instanceof MapShape)
-                    && SortOrders.sorts(member.getter().get(value))) {
+                    && SortOrders.isSorted(member.getter().get(value))) {
                 return true;
             }
         }

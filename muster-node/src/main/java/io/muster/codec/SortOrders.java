@@ -38,7 +38,7 @@ final class SortOrders {
     private SortOrders() {}
 
     /** Returns whether a value is a collection or map that sorts its elements. */
-    static boolean sorts(@Nullable Object value) {
+    static boolean isSorted(@Nullable Object value) {
         return value instanceof SortedSet<?> || value instanceof SortedMap<?, ?> || isHeap(value);
     }
 
@@ -59,9 +59,9 @@ final class SortOrders {
      *
      * @param initial the field's initial collection or map, which the decoder will refill, or null if there is none
      */
-    static boolean lost(Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
+    static boolean wouldLoseOrder(Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
         Comparator<?> own = comparator(value);
-        if (sorts(initial) || kind.sorted()) {
+        if (isSorted(initial) || kind.sorted()) {
             Comparator<?> other = comparator(initial);
             // Each run of a constructor creates another instance of a composed comparator.
             return own == null ? other != null : (other == null || own.getClass() != other.getClass());

@@ -82,7 +82,7 @@ public final class UntypedJson {
         List<@Nullable Object> values = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Object value = value();
-            values.add(masks.hides(where, null, i, count) ? Masks.HIDDEN : value);
+            values.add(masks.mustMask(where, null, i, count) ? Masks.HIDDEN : value);
         }
         return values;
     }

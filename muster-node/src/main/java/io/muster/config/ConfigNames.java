@@ -85,13 +85,13 @@ final class ConfigNames {
             String bare = PROFILE.matcher(name).replaceFirst("");
             if (ConfigKeys.known(bare)
                     || ConfigLists.isElement(bare)
-                    || injected(name)
+                    || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)
                     // The options of the simulator reach all tests of a build, also those on real nodes.
                     || name.startsWith("muster.sim.")) {
                 continue;
             }
-            ConfigKey<?> credential = SecurityRules.undecided(values) ? meantSecurityKey(bare) : null;
+            ConfigKey<?> credential = SecurityRules.lacksTlsChoice(values) ? meantSecurityKey(bare) : null;
             if (credential != null) {
                 values.error(
                         1501,
@@ -107,7 +107,7 @@ final class ConfigNames {
     }
 
     /** Returns whether Kubernetes sets this variable for a service, such as {@code MUSTER_SERVICE_HOST}. */
-    private boolean injected(String name) {
+    private boolean isKubernetesVariable(String name) {
         if (name.startsWith("MUSTER_") && name.endsWith("_PORT")) {
             String value = values.lookup(name);
             if (value != null && ConfigText.serviceLink(value)) {

@@ -97,7 +97,7 @@ final class ConfigRules {
                 ClusterKeys.DISCOVERY_FILE,
                 ClusterKeys.DISCOVERY_SRV,
                 ClusterKeys.DISCOVERY_MULTICAST)) {
-            if (values.faulty(key) || (!values.empty(key) && values.explicit(key) == null)) {
+            if (values.hasError(key) || (!values.empty(key) && values.explicit(key) == null)) {
                 continue;
             }
             String text = "is empty (as a key or as " + ConfigNames.variable(key) + "), which makes this node a cluster"
@@ -190,7 +190,7 @@ final class ConfigRules {
                             + " nodes, and all of them are initial voters. List only the initial voters, and let"
                             + " the others join with muster.bootstrap.join=true");
         }
-        boolean counted = peers.bootstrapExpect() > 0 && !values.faulty(ClusterKeys.PEERS);
+        boolean counted = peers.bootstrapExpect() > 0 && !values.hasError(ClusterKeys.PEERS);
         if (counted && peers.bootstrapExpect() % 2 == 0) {
             values.warning(
                     1510,

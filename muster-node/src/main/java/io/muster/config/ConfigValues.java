@@ -69,7 +69,7 @@ public final class ConfigValues {
     }
 
     /** Returns whether an error has been reported for a key. */
-    boolean faulty(ConfigKey<?> key) {
+    boolean hasError(ConfigKey<?> key) {
         return errors.stream().anyMatch(problem -> problem.key().equals(key.name()));
     }
 

@@ -59,7 +59,7 @@ final class SecurityRules {
     }
 
     /** Returns true if the configuration neither supplies TLS credentials nor explicitly turns TLS off. */
-    static boolean undecided(ConfigValues values) {
+    static boolean lacksTlsChoice(ConfigValues values) {
         return !"off".equalsIgnoreCase(values.explicit(SecurityKeys.TLS_MODE))
                 && SOURCES.stream().allMatch(key -> values.explicit(key) == null);
     }

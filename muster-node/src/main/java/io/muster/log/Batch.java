@@ -60,7 +60,7 @@ record Batch(
     /**
      * Returns whether the batch has only flags that this version understands, and its reserved header bytes are zero.
      */
-    boolean known() {
+    boolean hasKnownFormat() {
         return (flags & ~(LINK | CHECKPOINT | MARK | CARRIED)) == 0;
     }
 

@@ -82,7 +82,7 @@ final class Footer {
      * Returns whether the buffer holds the start of this segment's footer at index {@code at}, judging by the magic
      * number and the fields that identify the segment. The checksum is not verified.
      */
-    static boolean begins(ByteBuffer source, int at, SegmentHeader segment) {
+    static boolean startsAt(ByteBuffer source, int at, SegmentHeader segment) {
         return source.getInt(at) == MAGIC
                 && source.getLong(at + 8) == segment.salt()
                 && source.getLong(at + 16) == segment.segmentSeq();
@@ -99,7 +99,7 @@ final class Footer {
         SegmentHeader header = segment.header();
         try {
             int at = window.find(header.limit(), HEADER);
-            if (at < 0 || !begins(window.buffer(), at, header)) {
+            if (at < 0 || !startsAt(window.buffer(), at, header)) {
                 return null;
             }
             int length = window.buffer().getInt(at + 40);
@@ -119,14 +119,14 @@ final class Footer {
                 && bytes.getLong(24) == next.prevLastBatchSeq()
                 && bytes.getInt(32) == next.prevLastHeaderCrc()
                 && bytes.getInt(36) == next.prevEndBlock();
-        return intact && complete(bytes) ? new Footer(bytes) : null;
+        return intact && isWellFormed(bytes) ? new Footer(bytes) : null;
     }
 
     /**
      * Returns whether a footer is well formed: the sizes of its header, entry positions and records add up to exactly
      * the buffer's limit. Iterating over such a footer cannot go out of bounds.
      */
-    private static boolean complete(ByteBuffer bytes) {
+    private static boolean isWellFormed(ByteBuffer bytes) {
         long at = HEADER + (long) bytes.getInt(44) * STRETCH;
         while (at >= HEADER && at < bytes.limit()) {
             int length = RecordFormat.validLength(bytes.position((int) at));

@@ -79,7 +79,7 @@ final class FooterBuilder {
         Open last = open.computeIfAbsent(group, any -> new Open());
         long offset = GroupIndex.fileOffset(place);
         boolean follows = last.next == index;
-        boolean point = !follows || GroupIndex.far(index - last.pointIndex, offset - last.pointOffset);
+        boolean point = !follows || GroupIndex.needsPosition(index - last.pointIndex, offset - last.pointOffset);
         if (point) {
             last.pointIndex = index;
             last.pointOffset = offset;

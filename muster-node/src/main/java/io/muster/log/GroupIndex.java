@@ -66,14 +66,15 @@ final class GroupIndex {
 
     private boolean farFromLast(long index, int segment, long place) {
         int last = count - 1;
-        return segments[last] != segment || far(index - indexes[last], fileOffset(place) - fileOffset(places[last]));
+        return segments[last] != segment
+                || needsPosition(index - indexes[last], fileOffset(place) - fileOffset(places[last]));
     }
 
     /**
      * Returns whether this sparse index must store a log entry's file position, given the distance in entries and bytes
      * from the last position that it stored.
      */
-    static boolean far(long entries, long bytes) {
+    static boolean needsPosition(long entries, long bytes) {
         return entries >= ENTRIES_BETWEEN || bytes >= BYTES_BETWEEN;
     }
 

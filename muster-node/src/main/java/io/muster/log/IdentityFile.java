@@ -74,7 +74,7 @@ public final class IdentityFile {
             if (found.isPresent()) {
                 found.get().require(owner, blockBytes);
                 found.get().confirmSuccessor();
-                if (!SegmentFiles.any(device)) {
+                if (!SegmentFiles.anyExist(device)) {
                     // An earlier run may not have synced the name, and a log must never exist without this file.
                     device.forceDirectory("");
                 }
@@ -128,7 +128,7 @@ public final class IdentityFile {
     }
 
     private static void requireNoLog(LogDevice device) {
-        if (SegmentFiles.any(device)) {
+        if (SegmentFiles.anyExist(device)) {
             throw new LogFailedException(
                     NAME,
                     0,

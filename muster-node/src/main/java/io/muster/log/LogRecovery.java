@@ -341,7 +341,7 @@ final class LogRecovery {
     private boolean recoverFromFooter(Segment segment, Link next, Replay replay, Window footerWindow) {
         switchTo(footerWindow, segment);
         Footer footer = Footer.read(segment, next, footerWindow);
-        if (footer == null || !replay.settled(footer)) {
+        if (footer == null || !replay.isCommitted(footer)) {
             return false;
         }
         try {
@@ -371,7 +371,7 @@ final class LogRecovery {
             throw Footer.mismatch(segment, next);
         }
         int begin = window.find(segment.header().limit(), Footer.HEADER);
-        if (footer == null && begin >= 0 && Footer.begins(window.buffer(), begin, segment.header())) {
+        if (footer == null && begin >= 0 && Footer.startsAt(window.buffer(), begin, segment.header())) {
             pass.damagedFooters.add(segment);
         }
     }

@@ -55,7 +55,7 @@ final class Replay {
     }
 
     void apply(Batch batch, int offset, ByteBuffer payload) {
-        if (!batch.known()) {
+        if (!batch.hasKnownFormat()) {
             throw new LogFailedException(
                     file,
                     offset,
@@ -88,7 +88,7 @@ final class Replay {
      * Only then may startup skip reading the segment. An uncommitted entry must be verified first, because a leader may
      * count this node's copy toward the quorum that commits it.
      */
-    boolean settled(Footer footer) {
+    boolean isCommitted(Footer footer) {
         return footer.endsWithin(id -> {
             Groups.Group group = groups.find(id);
             return group == null ? Long.MAX_VALUE : group.settled();

@@ -219,7 +219,7 @@ final class Sealer {
         int at = header.limit();
         try (LogDevice.File file = files.open(segment.name())) {
             ByteBuffer found = ByteBuffer.allocate(Footer.HEADER);
-            if (file.read(at, found) == Footer.HEADER && Footer.begins(found, 0, header)) {
+            if (file.read(at, found) == Footer.HEADER && Footer.startsAt(found, 0, header)) {
                 file.write(at, ByteBuffer.allocate(Footer.HEADER));
                 file.force();
             }

@@ -172,7 +172,7 @@ final class SegmentFiles {
      * Returns whether the log directory contains any segment file, including a temporary one that is still being
      * created.
      */
-    static boolean any(LogDevice device) {
+    static boolean anyExist(LogDevice device) {
         return device.list(DIRECTORY).stream()
                 .anyMatch(plain -> TEMP.matcher(plain).matches()
                         || SEGMENT.matcher(DIRECTORY + "/" + plain).matches());

@@ -108,7 +108,7 @@ public final class SegmentedLog implements LogStore {
 
     /** Returns whether a data directory contains log segments. */
     public static boolean existsIn(LogDevice device) {
-        return SegmentFiles.any(device);
+        return SegmentFiles.anyExist(device);
     }
 
     @Override

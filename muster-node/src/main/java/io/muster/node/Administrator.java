@@ -277,7 +277,7 @@ final class Administrator implements Administration {
         long known = known(localGroup, adminRequest, deadline, begun);
         while (true) {
             boolean so = isFulfilled(localGroup.driver().snapshot().status(), known, fulfilled);
-            if (so && (heard || leaves(localGroup, adminRequest))) {
+            if (so && (heard || hasRemovedSelf(localGroup, adminRequest))) {
                 return;
             }
             String name = localGroup.handle().name();
@@ -337,7 +337,7 @@ final class Administrator implements Administration {
             } catch (CallInterruptedException e) {
                 throw begun ? unfinished(localGroup, null) : e;
             } catch (NoQuorumException | ReadTimeoutException e) {
-                if (leaves(localGroup, adminRequest)) {
+                if (hasRemovedSelf(localGroup, adminRequest)) {
                     return localGroup.state().applied();
                 }
                 left = parts.isAbandoned(localGroup) ? 0 : left;
@@ -363,7 +363,7 @@ final class Administrator implements Administration {
     }
 
     /** Returns whether the request removes this node and the removal is complete. */
-    private boolean leaves(LocalGroup localGroup, AdminRequest adminRequest) {
+    private boolean hasRemovedSelf(LocalGroup localGroup, AdminRequest adminRequest) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
         return adminRequest.changes().contains(own) && hasLeft(localGroup);
     }

@@ -291,7 +291,10 @@ public final class NodeAssembly {
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
-                    storage.cluster(), givenUp, peerAdmission, metadata.now().incarnation());
+                    storage.cluster(),
+                    givenUp,
+                    peerAdmission,
+                    metadata.current().incarnation());
             try {
                 return wiring.wire(storage, ids, transport, peerAdmission, metadata, first);
             } catch (RuntimeException e) {

@@ -214,7 +214,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             }
             refreshed = true;
             // A node keeps asking to join until it is a member of all groups.
-            boolean joins = parts != null && peerAdmission.joins();
+            boolean joins = parts != null && peerAdmission.isJoining();
             boolean asks =
                     joins || (parts != null && parts.knownMembers().members().isEmpty());
             if (joins) {
@@ -278,7 +278,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
 
     @Override
     public boolean mayCount(long peer) {
-        return peerAdmission.peerRegistry().mayCount(peer);
+        return peerAdmission.peerRegistry().mayProcessMessages(peer);
     }
 
     @Override

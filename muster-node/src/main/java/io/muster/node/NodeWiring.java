@@ -121,7 +121,7 @@ final class NodeWiring {
             Consumer<RunningNode> first) {
         KnownMembers knownMembers = new KnownMembers();
         AddressBook addresses =
-                new AddressBook(knownMembers, config, metadata.now().joins());
+                new AddressBook(knownMembers, config, metadata.current().joins());
         NodeContext context =
                 new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, shared.metrics);
         NodeSupervisor supervisor = new NodeSupervisor(
@@ -185,7 +185,7 @@ final class NodeWiring {
                 shared.requests,
                 environment,
                 loop.wakeSignal(),
-                metadata.now().incarnation());
+                metadata.current().incarnation());
         shared.requests.connect(router);
         return router;
     }

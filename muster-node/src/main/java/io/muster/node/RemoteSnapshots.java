@@ -35,7 +35,7 @@ final class RemoteSnapshots {
         this.requests = requests;
         this.pauses = pauses;
         this.attempts = new AtomicLong(
-                parts.metadata().now().incarnation() ^ parts.environment().nanoTime());
+                parts.metadata().current().incarnation() ^ parts.environment().nanoTime());
     }
 
     /** Returns the id of a new attempt at a backup. */

@@ -125,7 +125,7 @@ final class ShardMover {
                 }
             } else if (member.standing() != Membership.Standing.VOTER) {
                 // A new replica cannot vote until the configuration records its data directory id.
-                waits |= MemberInfo.of(member).data() == 0;
+                waits |= MemberInfo.of(member).directoryId() == 0;
                 changes.add(MemberChange.promote(node.getValue()));
             }
         }

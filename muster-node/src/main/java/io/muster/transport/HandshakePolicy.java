@@ -37,21 +37,21 @@ public interface HandshakePolicy {
     }
 
     /** Called when another node, which need not be a member, connects only to ask for this node's identity. */
-    default void asked(Hello theirs) {}
+    default void onProbe(Hello theirs) {}
 
     /** Reports that a node of the same cluster was rejected, because it is not a known peer. */
-    default void unknown(Hello theirs) {}
+    default void onUnknownPeer(Hello theirs) {}
 
     /**
      * Called when a peer closes a connection and sends its reason for doing so.
      *
      * @param peer the hash of the peer's node id, or 0 if it is unknown
      */
-    default void dismissed(DisconnectReason reason, String text, long peer) {}
+    default void onDisconnect(DisconnectReason reason, String text, long peer) {}
 
     /**
      * Called when either side rejects an outbound connection for a persistent reason, such as a misconfiguration. The
      * connection is still retried.
      */
-    default void refused(PeerAddress address, DisconnectReason reason, String text) {}
+    default void onRefusal(PeerAddress address, DisconnectReason reason, String text) {}
 }

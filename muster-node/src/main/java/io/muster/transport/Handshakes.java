@@ -101,7 +101,7 @@ final class Handshakes {
 
     private void identify(Link link, @Nullable Dial dial, Hello theirs) {
         if (dial == null) {
-            table.config.policy().asked(theirs);
+            table.config.policy().onProbe(theirs);
             link.send(HelloCodec.encode(own(Hello.PROBE, "", theirs), FrameKind.HELLO_OK));
             link.drain(DisconnectReason.IDENTIFIED, "probed by '" + theirs.nodeId() + "'");
         } else {
@@ -115,7 +115,7 @@ final class Handshakes {
     private void join(Link link, Hello theirs) {
         Peer peer = peers.get(theirs.key());
         if (peer == null) {
-            table.config.policy().unknown(theirs);
+            table.config.policy().onUnknownPeer(theirs);
             link.refuse(
                     DisconnectReason.UNKNOWN_MEMBER,
                     "node '" + theirs.nodeId() + "' is not among the peers of '"

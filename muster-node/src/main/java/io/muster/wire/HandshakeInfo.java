@@ -7,20 +7,20 @@ import java.util.Set;
  * The part of a handshake that describes a node's data directory and its role in the cluster. Peers record it to detect
  * a node whose data was wiped or rolled back.
  *
- * @param data the random id of its data directory, or 0 if not reported
+ * @param directoryId the random id of its data directory, or 0 if not reported
  * @param starts the number of starts with that directory, including this one; 0 if the node keeps nothing on disk
  * @param address its advertised {@code host:port}, or empty if not reported
- * @param leads its rank as a leader: 0 never, 1 only if no other node leads, and from 2 increasing priority
+ * @param leaderRank its rank as a leader: 0 never, 1 only if no other node leads, and from 2 increasing priority
  * @param requestedAdmission the role that it requests
- * @param namedAt the sum over all groups of the indexes of the committed configurations in its log that name this
- *     directory; 0 if none does
- * @param knowsYou in a response: whether the sender knows the requester as a member
+ * @param membershipVersion the sum over all groups of the indexes of the committed configurations in its log that name
+ *     this directory; 0 if none does
+ * @param knowsPeer in a response: whether the sender knows the requester as a member
  * @param members in a response: member addresses, leaders first, as many as fit
  * @param voters in a response: the number of voters if the sender is one, otherwise 0; for a node without a cluster,
  *     the number of initial voters that it expects
  * @param witness whether it stores the log but no state
- * @param yourData the directory id that it has recorded for the receiver, or 0; if both sides have recorded different
- *     ids for each other, they belong to different clusters
+ * @param peerDirectoryId the directory id that it has recorded for the receiver, or 0; if both sides have recorded
+ *     different ids for each other, they belong to different clusters
  * @param labels its current labels
  * @param incarnations those of earlier starts with that directory, newest first, as many as it remembers; a peer
  *     that has met one can tell whether the data is still the same
@@ -30,17 +30,17 @@ import java.util.Set;
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  */
 public record HandshakeInfo(
-        long data,
+        long directoryId,
         long starts,
         String address,
-        int leads,
+        int leaderRank,
         Admission requestedAdmission,
-        long namedAt,
-        boolean knowsYou,
+        long membershipVersion,
+        boolean knowsPeer,
         List<String> members,
         int voters,
         boolean witness,
-        long yourData,
+        long peerDirectoryId,
         List<String> labels,
         List<Long> incarnations,
         Set<Integer> commands,
@@ -100,15 +100,15 @@ public record HandshakeInfo(
          * Returns whether the node counts as a member that has lost its data. Such a node must neither vote nor lead
          * until the leader accepts it into the cluster.
          */
-        public boolean again() {
-            return this == AGAIN || anew();
+        public boolean isQuarantined() {
+            return this == AGAIN || isQuarantinedWithoutLog();
         }
 
         /**
          * Returns whether the node never had a log, although a peer regards it as an existing member that has lost its
          * data.
          */
-        public boolean anew() {
+        public boolean isQuarantinedWithoutLog() {
             return this == LEARNER_ANEW || this == VOTER_ANEW;
         }
 
@@ -117,7 +117,7 @@ public record HandshakeInfo(
          * has lost its data.
          */
         public boolean joins() {
-            return this == LEARNER || this == VOTER || anew();
+            return this == LEARNER || this == VOTER || isQuarantinedWithoutLog();
         }
 
         /** Returns whether the node asks to join as a voter. */
@@ -148,8 +148,8 @@ public record HandshakeInfo(
         commands = Set.copyOf(commands);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0
-                || leads < 0
-                || namedAt < 0
+                || leaderRank < 0
+                || membershipVersion < 0
                 || clockMillis < 0
                 || voters < 0
                 || chars > MEMBERS_CHARS_MAX + Hello.NAME_MAX) {

@@ -84,27 +84,27 @@ public final class HelloCodec {
 
     /** Returns the number of optional entries that {@code info} adds to the encoded handshake map. */
     private static int more(HandshakeInfo info) {
-        return (info.namedAt() > 0 ? 1 : 0)
+        return (info.membershipVersion() > 0 ? 1 : 0)
                 + (info.voters() > 0 ? 1 : 0)
                 + (info.witness() ? 1 : 0)
                 + (info.requests() ? 1 : 0)
                 + (info.clockMillis() > 0 ? 1 : 0)
-                + (info.yourData() != 0 ? 1 : 0)
+                + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
                 + (info.commands().isEmpty() ? 0 : 1);
     }
 
     private static void put(Packer packer, HandshakeInfo info) {
-        put(packer, "data", info.data());
+        put(packer, "data", info.directoryId());
         put(packer, "starts", info.starts());
         put(packer, "at", info.address());
-        put(packer, "leads", info.leads());
+        put(packer, "leads", info.leaderRank());
         put(packer, "wish", info.requestedAdmission().code());
-        if (info.namedAt() > 0) {
-            put(packer, "named", info.namedAt());
+        if (info.membershipVersion() > 0) {
+            put(packer, "named", info.membershipVersion());
         }
-        put(packer, "knows", info.knowsYou() ? 1 : 0);
+        put(packer, "knows", info.knowsPeer() ? 1 : 0);
         put(packer, "members", info.members());
         if (info.voters() > 0) {
             put(packer, "voters", info.voters());
@@ -112,8 +112,8 @@ public final class HelloCodec {
         if (info.witness()) {
             put(packer, "witness", 1);
         }
-        if (info.yourData() != 0) {
-            put(packer, "yours", info.yourData());
+        if (info.peerDirectoryId() != 0) {
+            put(packer, "yours", info.peerDirectoryId());
         }
         if (!info.labels().isEmpty()) {
             put(packer, "labels", info.labels());

@@ -51,7 +51,7 @@ final class FooterTest {
     }
 
     private static boolean hasFooter(CrashDevice disk, String name) {
-        return Footer.begins(ByteBuffer.wrap(disk.bytes(name)), LIMIT, header(disk, name));
+        return Footer.startsAt(ByteBuffer.wrap(disk.bytes(name)), LIMIT, header(disk, name));
     }
 
     private static void flip(CrashDevice disk, String name, int at) {
@@ -95,9 +95,9 @@ final class FooterTest {
         SegmentHeader header = header(device, name);
         SegmentedLog next = Logs.open(device, large, new SplittableRandom(2));
         next.prepare();
-        assertFalse(Footer.begins(ByteBuffer.wrap(device.bytes(name)), header.limit(), header));
+        assertFalse(Footer.startsAt(ByteBuffer.wrap(device.bytes(name)), header.limit(), header));
         next.prepare();
-        assertTrue(Footer.begins(ByteBuffer.wrap(device.bytes(name)), header.limit(), header));
+        assertTrue(Footer.startsAt(ByteBuffer.wrap(device.bytes(name)), header.limit(), header));
     }
 
     /** A change of these bytes needs a new footer version, or startup would reject the footers of earlier builds. */

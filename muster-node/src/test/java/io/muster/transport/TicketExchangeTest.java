@@ -86,12 +86,12 @@ class TicketExchangeTest {
         }
         HandshakePolicy policy = new HandshakePolicy() {
             @Override
-            public void asked(Hello theirs) {
+            public void onProbe(Hello theirs) {
                 heardByPolicy.add(id);
             }
 
             @Override
-            public void dismissed(DisconnectReason reason, String text, long peer) {
+            public void onDisconnect(DisconnectReason reason, String text, long peer) {
                 heardByPolicy.add(id);
             }
         };

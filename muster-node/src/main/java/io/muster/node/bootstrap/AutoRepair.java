@@ -125,8 +125,8 @@ public final class AutoRepair implements StartupPhase {
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
         if (who.cluster().equals(cluster)
-                && who.info().knowsYou()
-                && !who.info().requestedAdmission().again()
+                && who.info().knowsPeer()
+                && !who.info().requestedAdmission().isQuarantined()
                 && !who.nodeId().equals(config.node().id())) {
             if (who.info().voters() > 0) {
                 healthyPeers.add(who.nodeId());

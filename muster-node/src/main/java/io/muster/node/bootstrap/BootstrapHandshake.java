@@ -81,7 +81,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
     }
 
     @Override
-    public void refused(PeerAddress address, DisconnectReason reason, String text) {
+    public void onRefusal(PeerAddress address, DisconnectReason reason, String text) {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 

@@ -148,7 +148,7 @@ public final class ClusterFormation implements StartupPhase {
         if (joins) {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
-        if (complete() && restoring().isEmpty()) {
+        if (hasEnoughPeers() && restoring().isEmpty()) {
             NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(
                     InitialVoters.of(initialVoters()), config.node().clusterName());
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
@@ -174,7 +174,7 @@ public final class ClusterFormation implements StartupPhase {
      * configured address must have answered. With discovery, exactly {@code muster.bootstrap.expect} initial voters
      * must be known.
      */
-    boolean complete() {
+    boolean hasEnoughPeers() {
         int count = initialVoters().size();
         boolean all = silent().isEmpty();
         return config.peers().discovered()
@@ -266,7 +266,7 @@ public final class ClusterFormation implements StartupPhase {
         if (who.cluster().known()) {
             knownSince = cluster.known() ? knownSince : now;
             cluster = who.cluster();
-            member |= who.info().knowsYou();
+            member |= who.info().knowsPeer();
         }
     }
 

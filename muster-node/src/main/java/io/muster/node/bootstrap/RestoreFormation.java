@@ -100,7 +100,7 @@ public final class RestoreFormation implements StartupPhase {
             }
         }
         boolean settled = rules.allNamed() || now - changedAt >= SETTLE.toNanos();
-        if (!settled || !isCandidate() || (needsAll() && !peers.complete())) {
+        if (!settled || !isCandidate() || (needsAll() && !peers.hasEnoughPeers())) {
             return Optional.empty();
         }
         offer(RestoreOffer.Stage.RESTORES);
@@ -145,7 +145,7 @@ public final class RestoreFormation implements StartupPhase {
                     + backup.description() + ": give all nodes the same file, and restart those that had another";
         }
         String awaited;
-        if (needsAll() && !peers.complete()) {
+        if (needsAll() && !peers.hasEnoughPeers()) {
             awaited = peers.waitReason();
         } else if (!preferred().isEmpty()) {
             awaited = "waiting for node '" + preferred().getFirst() + "' to restore it";

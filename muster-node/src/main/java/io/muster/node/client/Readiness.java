@@ -124,7 +124,7 @@ public final class Readiness {
         boolean refills = own != null
                 && (MemberInfo.of(own).awaitsPromotion()
                         || !context.peerAdmission()
-                                .bootstraps(0, MemberInfo.of(own).data())
+                                .bootstraps(0, MemberInfo.of(own).directoryId())
                         || (refilling.contains(state)
                                 && report.members().electorate().contains(context.self())));
         if (!refills) {

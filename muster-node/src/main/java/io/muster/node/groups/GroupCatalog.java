@@ -199,7 +199,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         List<Membership.Member> all = new ArrayList<>();
         for (Membership.Member each : Membership.decode(members).members()) {
             MemberInfo known = MemberInfo.of(each);
-            long shown = known.data() == 0 ? data.getOrDefault(each.key(), 0L) : known.data();
+            long shown = known.directoryId() == 0 ? data.getOrDefault(each.key(), 0L) : known.directoryId();
             Payload about = known.withData(shown).encode();
             all.add(new Membership.Member(each.key(), each.standing(), each.outgoing(), about));
         }

@@ -299,7 +299,7 @@ public final class GroupReconciler {
         return self != null
                 && factory.node()
                         .peerAdmission()
-                        .bootstraps(created.id, MemberInfo.of(self).data());
+                        .bootstraps(created.id, MemberInfo.of(self).directoryId());
     }
 
     private void begin(Ready group) {

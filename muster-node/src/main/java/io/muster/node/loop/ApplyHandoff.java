@@ -66,7 +66,7 @@ final class ApplyHandoff {
      * Returns whether committed entries were queued without waking the thread that applies them. If so, the next tick
      * must wake that thread.
      */
-    boolean waits() {
+    boolean hasDeferredEntries() {
         return sleeping != null;
     }
 }

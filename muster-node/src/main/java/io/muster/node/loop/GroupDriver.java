@@ -426,7 +426,7 @@ public final class GroupDriver {
      * earlier.
      */
     long due() {
-        return calls.waits() || reads.waits() || proposals.batched() > 0 || handoff.waits()
+        return calls.waits() || reads.hasPending() || proposals.batched() > 0 || handoff.hasDeferredEntries()
                 ? steps.given() + 1
                 : replica.due();
     }

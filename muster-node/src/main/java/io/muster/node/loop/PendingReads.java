@@ -194,7 +194,7 @@ final class PendingReads {
      * Returns whether any read is pending. If so, the group needs timer ticks to retry reads and enforce their
      * deadlines.
      */
-    boolean waits() {
+    boolean hasPending() {
         return quorum.waits() || leader.waits() || !confirmed.isEmpty();
     }
 

@@ -101,10 +101,10 @@ public final class ReplicaPlacement {
             Membership.Member member = replica.members().member(self);
             // Until its removal is committed, the others may need this node's vote.
             member = member == null ? replica.status().committed().member(self) : member;
-            long data = group.node().peerAdmission().peerRegistry().data(self);
+            long data = group.node().peerAdmission().peerRegistry().directoryId(self);
             trusted = checked.index() > floor
                     && member != null
-                    && (data == 0 || MemberInfo.of(member).data() == data);
+                    && (data == 0 || MemberInfo.of(member).directoryId() == data);
         }
         return floor < 0 || trusted;
     }

@@ -67,7 +67,7 @@ final class StatusPublisher {
         Membership before = published.status().membership();
         if (!status.membership().equals(before)) {
             group.node().membersChanged();
-            group.node().peerAdmission().claims().left(before, status.membership());
+            group.node().peerAdmission().joinRequests().dropRemovedMembers(before, status.membership());
         }
         // The last contact of a quiescent group lies in the future. Once the group wakes, contact lasted until now.
         long contact = Math.max(Math.min(published.quorumContact(), tick), status.quorumContact());

@@ -64,7 +64,7 @@ final class Autopilot {
         if (!gone.isEmpty()) {
             return gone;
         }
-        if (same && !pending && !idsDue && others.claims().all().isEmpty()) {
+        if (same && !pending && !idsDue && others.joinRequests().all().isEmpty()) {
             return List.of();
         }
         known = seen.membership();
@@ -136,15 +136,15 @@ final class Autopilot {
         }
         for (Membership.Member member : group.members()) {
             MemberInfo logged = MemberInfo.of(member);
-            long shown = node.peerAdmission().peerRegistry().data(member.key());
-            if (member.key() == node.self() || !IdentityFence.isOther(logged.data(), shown)) {
+            long shown = node.peerAdmission().peerRegistry().directoryId(member.key());
+            if (member.key() == node.self() || !IdentityFence.isReplaced(logged.directoryId(), shown)) {
                 continue;
             }
-            boolean asks = node.peerAdmission().claims().all().stream()
+            boolean asks = node.peerAdmission().joinRequests().all().stream()
                     .anyMatch(claim -> NodeKey.of(claim.id()) == member.key());
             // A connection of the previous incarnation may linger after its machine has crashed.
             HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
-            boolean former = last != null && last.data() != shown;
+            boolean former = last != null && last.directoryId() != shown;
             // That incarnation ended before the log recorded the next, so any later message is from a newer one.
             boolean alive = node.silenceNanos(member.key()) <= now - comparedSince;
             if (asks || former || !node.responsive(member.key())) {
@@ -175,17 +175,18 @@ final class Autopilot {
      * existing member that has lost its data becomes a learner, and the id of its new data directory is recorded.
      */
     private void claims(Membership group, List<Membership.Change> due) {
-        for (JoinRequests.Claim claim : node.peerAdmission().claims().all()) {
+        for (JoinRequests.JoinRequest claim :
+                node.peerAdmission().joinRequests().all()) {
             long key = NodeKey.of(claim.id());
             Membership.Member member = group.member(key);
             if (member == null && claim.joins() && !keepsMembers) {
-                MemberInfo next =
-                        new MemberInfo(claim.id(), claim.address(), claim.data(), claim.votes(), claim.witness());
+                MemberInfo next = new MemberInfo(
+                        claim.id(), claim.address(), claim.directoryId(), claim.votes(), claim.witness());
                 due.add(new Membership.Change(key, Standing.LEARNER, next.encode()));
-            } else if (member != null && claim.lost()) {
+            } else if (member != null && claim.lostData()) {
                 MemberInfo logged = MemberInfo.of(member);
-                if (logged.data() != claim.data()) {
-                    again(member, logged.withData(claim.data()).witness(claim.witness()), due);
+                if (logged.directoryId() != claim.directoryId()) {
+                    again(member, logged.withData(claim.directoryId()).witness(claim.witness()), due);
                 }
             }
         }
@@ -204,7 +205,7 @@ final class Autopilot {
             return false;
         }
         long unnamed = group.members().stream()
-                .filter(member -> MemberInfo.of(member).data() == 0)
+                .filter(member -> MemberInfo.of(member).directoryId() == 0)
                 .count();
         if (!awaitsIds) {
             awaitsIds = true;

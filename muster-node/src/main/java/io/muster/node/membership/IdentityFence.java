@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityFence {
     private final int group;
     private final long self;
-    private final PeerAdmission others;
+    private final PeerAdmission admission;
     private final Supplier<Membership> newest;
-    private final BooleanSupplier complete;
+    private final BooleanSupplier logComplete;
     // The configuration for which mismatched was last computed.
     private Membership known = Membership.NONE;
     private long peerVersion = -1;
@@ -42,22 +42,22 @@ public final class IdentityFence {
      * @param newest supplies the newest configuration, even if it is not committed. If only committed configurations
      *     counted, two up-to-date members could wait forever for a third member
      */
-    public IdentityFence(int group, long self, PeerAdmission others, Supplier<Membership> newest) {
-        this(group, self, others, newest, () -> true);
+    public IdentityFence(int group, long self, PeerAdmission admission, Supplier<Membership> newest) {
+        this(group, self, admission, newest, () -> true);
     }
 
     /**
      * Creates a filter that drops the votes and acknowledgements of group members whose data directory was replaced.
      *
-     * <p>{@code complete} tells whether the local log still has every entry that this node has acknowledged. While
-     * {@code complete} returns false, this node takes no part in elections.
+     * <p>{@code logComplete} tells whether the local log still has every entry that this node has acknowledged. While
+     * {@code logComplete} returns false, this node takes no part in elections.
      */
     public IdentityFence(
-            int group, long self, PeerAdmission others, Supplier<Membership> newest, BooleanSupplier complete) {
-        this.complete = complete;
+            int group, long self, PeerAdmission admission, Supplier<Membership> newest, BooleanSupplier logComplete) {
+        this.logComplete = logComplete;
         this.group = group;
         this.self = self;
-        this.others = others;
+        this.admission = admission;
         this.newest = newest;
     }
 
@@ -76,11 +76,11 @@ public final class IdentityFence {
             case Message.SnapshotOffer offer -> true;
             case Message.ReadIndexReply reply -> true;
             case Message.Vote vote -> true;
-            case Message.AppendReply reply -> knows(reply.from());
-            case Message.HeartbeatReply reply -> knows(reply.from());
-            case Message.VoteReply reply -> knows(reply.from());
-            case Message.ReadIndex question -> mayAsk(question.from());
-            case Message.TimeoutNow request -> mayAsk(request.from());
+            case Message.AppendReply reply -> isTrusted(reply.from());
+            case Message.HeartbeatReply reply -> isTrusted(reply.from());
+            case Message.VoteReply reply -> isTrusted(reply.from());
+            case Message.ReadIndex request -> acceptsRequestFrom(request.from());
+            case Message.TimeoutNow request -> acceptsRequestFrom(request.from());
         };
     }
 
@@ -93,8 +93,8 @@ public final class IdentityFence {
      * <p>The node's other groups need not list the new directory. A group that has removed this node sends it no more
      * entries, so waiting for all groups might never end.
      */
-    private boolean mayAsk(long key) {
-        return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
+    private boolean acceptsRequestFrom(long key) {
+        return !admission.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && isTrusted(key));
     }
 
     /**
@@ -104,7 +104,7 @@ public final class IdentityFence {
      */
     public boolean maySend(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;
-        return !election || (others.identity().mayVote() && began() && knows(self));
+        return !election || (admission.identity().mayVote() && hasExpectedLog() && isTrusted(self));
     }
 
     /**
@@ -115,8 +115,10 @@ public final class IdentityFence {
      * storage. In the second, the group was declared at startup and the node has never lost its data, so the node may
      * simply have joined the cluster later.
      */
-    private boolean began() {
-        return !newest.get().members().isEmpty() || !others.hasStorage() || (group >= 0 && !others.wasQuarantined());
+    private boolean hasExpectedLog() {
+        return !newest.get().members().isEmpty()
+                || !admission.hasStorage()
+                || (group >= 0 && !admission.wasQuarantined());
     }
 
     /**
@@ -125,7 +127,7 @@ public final class IdentityFence {
      * current data directory.
      */
     public Input.@Nullable Disowned takeDisowned() {
-        boolean now = !knows(self);
+        boolean now = !isTrusted(self);
         if (now == disowned) {
             return null;
         }
@@ -133,12 +135,12 @@ public final class IdentityFence {
         return new Input.Disowned(now);
     }
 
-    private boolean knows(long key) {
-        if (key == self && !complete.getAsBoolean()) {
+    private boolean isTrusted(long key) {
+        if (key == self && !logComplete.getAsBoolean()) {
             return false;
         }
         Membership now = newest.get();
-        long latest = others.peerVersion();
+        long latest = admission.peerVersion();
         // The comparison is cheap, because it is almost always the same instance.
         if (latest != peerVersion || !Objects.equals(now, known)) {
             mismatched = mismatched(now);
@@ -152,14 +154,15 @@ public final class IdentityFence {
         Set<Long> found = new TreeSet<>();
         for (Membership.Member member : now.members()) {
             long key = member.key();
-            long named = MemberInfo.of(member).data();
+            long loggedId = MemberInfo.of(member).directoryId();
             // A demoted member still votes in the joint configuration, but that vote belongs to its old directory.
-            boolean leaves = member.outgoing() && member.standing() != Standing.VOTER;
-            boolean doubted = mismatched.contains(key) || others.peerRegistry().isAheadOfLog(key);
+            boolean demoted = member.outgoing() && member.standing() != Standing.VOTER;
+            boolean suspect =
+                    mismatched.contains(key) || admission.peerRegistry().isAheadOfLog(key);
             boolean other = key == self
-                    ? !others.refersToThisDirectory(group, named)
-                    : isOther(named, others.peerRegistry().data(key)) || (doubted && named == 0);
-            if (other || (doubted && leaves)) {
+                    ? !admission.refersToThisDirectory(group, loggedId)
+                    : isReplaced(loggedId, admission.peerRegistry().directoryId(key)) || (suspect && loggedId == 0);
+            if (other || (suspect && demoted)) {
                 found.add(key);
             }
         }
@@ -167,10 +170,11 @@ public final class IdentityFence {
     }
 
     /**
-     * Returns whether a member has replaced its data directory: {@code named}, the directory id in the configuration,
-     * differs from {@code shown}, the id in its handshake. Returns false if either id is 0, which means unknown.
+     * Returns whether a member has replaced its data directory: {@code loggedId}, the directory id in the
+     * configuration, differs from {@code reportedId}, the id in its handshake. Returns false if either id is 0, which
+     * means unknown.
      */
-    static boolean isOther(long named, long shown) {
-        return named != 0 && shown != 0 && named != shown;
+    static boolean isReplaced(long loggedId, long reportedId) {
+        return loggedId != 0 && reportedId != 0 && loggedId != reportedId;
     }
 }

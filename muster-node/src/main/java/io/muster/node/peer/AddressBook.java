@@ -187,14 +187,14 @@ public final class AddressBook {
         changed = true;
         Map<Long, MemberInfo> members = knownMembers.members();
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
-        if (members.isEmpty() ? who.info().knowsYou() : members.containsKey(who.key())) {
+        if (members.isEmpty() ? who.info().knowsPeer() : members.containsKey(who.key())) {
             if (reported.contains(at)) {
                 // A working configured address takes precedence.
                 named.putIfAbsent(who.key(), address);
             } else {
                 named.put(who.key(), address);
             }
-        } else if (seeksLeader && who.info().knowsYou() && unlistedPeers.size() < REPORTED_MAX) {
+        } else if (seeksLeader && who.info().knowsPeer() && unlistedPeers.size() < REPORTED_MAX) {
             unlistedPeers.put(who.key(), address);
         }
         if (seeksLeader || lacksAddresses()) {

@@ -37,33 +37,35 @@ enum AdmissionDecision {
      * @param durable true if this node stores its data on disk, false if it runs in memory only
      */
     static AdmissionDecision of(Hello theirs, NodeMetadata own, boolean durable, LoggedMembership logs) {
-        HandshakeInfo shown = theirs.info();
+        HandshakeInfo handshake = theirs.info();
         long key = theirs.key();
-        NodeMetadata.Met known = own.met().get(key);
-        NodeMetadata.Met now = directoryOf(theirs);
-        boolean quarantined = shown.requestedAdmission().again();
+        NodeMetadata.PeerIdentity known = own.peers().get(key);
+        NodeMetadata.PeerIdentity now = directoryOf(theirs);
+        boolean quarantined = handshake.requestedAdmission().isQuarantined();
         if (now.equals(known) && !quarantined) {
             return KNOWN;
         }
-        boolean same = known != null && known.data() == now.data();
-        if (known != null && same && known.contradiction(now, shown.incarnations(), "") != null) {
+        boolean same = known != null && known.directoryId() == now.directoryId();
+        if (known != null && same && known.rollbackEvidence(now, handshake.incarnations(), "") != null) {
             return ROLLED_BACK;
         }
-        boolean strange = known == null ? logs.recordsOtherDirectory(key, now.data()) : !same;
-        if (strange && !quarantined && durable && isForeign(theirs, own, logs)) {
+        boolean replaced = known == null ? logs.recordsOtherDirectory(key, now.directoryId()) : !same;
+        if (replaced && !quarantined && durable && isForeign(theirs, own, logs)) {
             return OTHER_CLUSTER;
         }
         // Nodes without storage lose everything at each restart. With no leader left to readmit them, they start over.
         boolean volatileRestart = now.starts() == 0 && !durable && logs.leaderless();
-        if (!(strange || quarantined) || logs.name(key, now.data()) || volatileRestart) {
+        if (!(replaced || quarantined) || logs.confirmsDirectory(key, now.directoryId()) || volatileRestart) {
             return RECORD;
         }
-        boolean ahead = shown.namedAt() > logs.configured(key) || logs.anyGroupRecords(key, now.data());
+        boolean ahead = handshake.membershipVersion() > logs.membershipVersion(key)
+                || logs.anyGroupRecords(key, now.directoryId());
         return ahead && !quarantined ? EXPECT : OTHER_DIRECTORY;
     }
 
-    static NodeMetadata.Met directoryOf(Hello theirs) {
-        return new NodeMetadata.Met(theirs.info().data(), theirs.info().starts(), theirs.incarnation());
+    static NodeMetadata.PeerIdentity directoryOf(Hello theirs) {
+        return new NodeMetadata.PeerIdentity(
+                theirs.info().directoryId(), theirs.info().starts(), theirs.incarnation());
     }
 
     /**
@@ -76,10 +78,10 @@ enum AdmissionDecision {
      * other nodes have replaced their directories.
      */
     private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
-        long yours = theirs.info().yourData();
-        return yours != 0
-                && yours != own.data()
+        long expectedId = theirs.info().peerDirectoryId();
+        return expectedId != 0
+                && expectedId != own.directoryId()
                 && !own.quarantined()
-                && !logs.anyGroupRecords(theirs.key(), theirs.info().data());
+                && !logs.anyGroupRecords(theirs.key(), theirs.info().directoryId());
     }
 }

@@ -21,53 +21,53 @@ public final class JoinRequests {
     /**
      * A node's request to join the cluster, or to rejoin it after losing its data.
      *
-     * @param data the id of the node's data directory
+     * @param directoryId the id of the node's data directory
      * @param joins whether groups that lack the node should add it; false for a removed node that has kept its data
-     * @param lost whether the node was a member before, with a data directory that it has since lost
-     * @param at when the request was last received
+     * @param lostData whether the node was a member before, with a data directory that it has since lost
+     * @param receivedAt when the request was last received
      */
-    public record Claim(
+    public record JoinRequest(
             String id,
             String address,
-            long data,
+            long directoryId,
             boolean joins,
             boolean votes,
-            boolean lost,
-            long at,
+            boolean lostData,
+            long receivedAt,
             boolean witness) {}
 
-    private final Map<Long, Claim> claims = new LinkedHashMap<>();
+    private final Map<Long, JoinRequest> requests = new LinkedHashMap<>();
 
     /**
      * Stores the request to join the cluster that a peer's handshake contains, unless too many requests are pending.
-     * {@code lost} is true if the peer is a member that has lost its data.
+     * {@code lostData} is true if the peer is a member that has lost its data.
      */
     void put(Hello theirs, boolean lost, long now) {
-        HandshakeInfo shown = theirs.info();
-        if (claims.size() < MAX || claims.containsKey(theirs.key())) {
-            Claim claim = new Claim(
+        HandshakeInfo handshake = theirs.info();
+        if (requests.size() < MAX || requests.containsKey(theirs.key())) {
+            JoinRequest request = new JoinRequest(
                     theirs.nodeId(),
-                    shown.address(),
-                    shown.data(),
-                    shown.requestedAdmission().joins(),
-                    shown.requestedAdmission().votes(),
+                    handshake.address(),
+                    handshake.directoryId(),
+                    handshake.requestedAdmission().joins(),
+                    handshake.requestedAdmission().votes(),
                     lost,
                     now,
-                    shown.witness());
-            claims.put(theirs.key(), claim);
+                    handshake.witness());
+            requests.put(theirs.key(), request);
         }
     }
 
     void remove(long key) {
-        claims.remove(key);
+        requests.remove(key);
     }
 
     /**
      * Drops the join requests of nodes that are members in {@code before} but not in {@code now}. A removed node that
      * still wants to join must ask again.
      */
-    public void left(Membership before, Membership now) {
-        claims.keySet().removeIf(key -> before.member(key) != null && now.member(key) == null);
+    public void dropRemovedMembers(Membership before, Membership now) {
+        requests.keySet().removeIf(key -> before.member(key) != null && now.member(key) == null);
     }
 
     /**
@@ -75,16 +75,17 @@ public final class JoinRequests {
      * the member were later removed, the old request would add the node to the cluster again.
      */
     void tick(long now, LoggedMembership logs) {
-        if (!claims.isEmpty()) {
-            claims.entrySet()
-                    .removeIf(each -> now - each.getValue().at() > TTL_NANOS
-                            || (!logs.lacks(each.getKey())
-                                    && logs.name(each.getKey(), each.getValue().data())));
+        if (!requests.isEmpty()) {
+            requests.entrySet()
+                    .removeIf(each -> now - each.getValue().receivedAt() > TTL_NANOS
+                            || (!logs.isMissingFromStaticGroup(each.getKey())
+                                    && logs.confirmsDirectory(
+                                            each.getKey(), each.getValue().directoryId())));
         }
     }
 
     /** Returns a copy of the pending requests of nodes to join the cluster, or to rejoin it after a data loss. */
-    public Collection<Claim> all() {
-        return claims.isEmpty() ? List.of() : Collections.unmodifiableCollection(List.copyOf(claims.values()));
+    public Collection<JoinRequest> all() {
+        return requests.isEmpty() ? List.of() : Collections.unmodifiableCollection(List.copyOf(requests.values()));
     }
 }

@@ -68,7 +68,7 @@ public final class LocalIdentity {
      * Thread-safe.
      */
     public State state() {
-        if (metadata.now().quarantined()) {
+        if (metadata.current().quarantined()) {
             return State.QUARANTINED;
         }
         return abandoned ? State.ABANDONED : State.TRUSTED;
@@ -93,14 +93,16 @@ public final class LocalIdentity {
      * log is outdated. {@code peer} is 0 if the sender is unknown.
      */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
-        NodeMetadata own = metadata.now();
+        NodeMetadata own = metadata.current();
         // The log of a removed member is stale.
         if (peer != 0 && logs.hasLeft(peer, self, own)) {
             return;
         }
         // The peer has not yet seen the entry that admitted this directory. After a restart this node may not know that
         // the entry is committed, and a promotion that needs its vote may be under way.
-        if (!own.quarantined() && !logs.name(self, own.data()) && logs.admittedAsLearner(self, own.data())) {
+        if (!own.quarantined()
+                && !logs.confirmsDirectory(self, own.directoryId())
+                && logs.admittedAsLearner(self, own.directoryId())) {
             return;
         }
         quarantine(text);
@@ -119,7 +121,7 @@ public final class LocalIdentity {
         // Under the old id no member could tell this directory from the lost one.
         renewed = true;
         rejected("MUSTER-0604 " + text);
-        NodeMetadata before = metadata.now();
+        NodeMetadata before = metadata.current();
         metadata.change(before.renewed(environment.random().nextLong() | 1));
         entered(text, before);
     }
@@ -127,8 +129,8 @@ public final class LocalIdentity {
     private void quarantine(String text) {
         // Sets the reason first, so that no other thread sees the quarantine without it.
         rejected("MUSTER-0604 " + text);
-        NodeMetadata before = metadata.now();
-        if (!before.quarantined() && metadata.keeps()) {
+        NodeMetadata before = metadata.current();
+        if (!before.quarantined() && metadata.isPersistent()) {
             metadata.change(before.inQuarantine());
         }
         entered(text, before);
@@ -153,9 +155,9 @@ public final class LocalIdentity {
      * rejoin.
      */
     void tick(long now, LoggedMembership logs) {
-        NodeMetadata own = metadata.now();
-        if (own.quarantined() && logs.name(self, own.data())) {
-            metadata.change(own.readmitted(logs.configured(self)));
+        NodeMetadata own = metadata.current();
+        if (own.quarantined() && logs.confirmsDirectory(self, own.directoryId())) {
+            metadata.change(own.readmitted(logs.membershipVersion(self)));
             version++;
             unannounced = true;
             rejection = null;

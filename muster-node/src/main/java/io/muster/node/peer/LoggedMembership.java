@@ -33,14 +33,14 @@ record LoggedMembership(
     }
 
     /** Returns whether this node knows the members of every group that was declared at startup. */
-    boolean known() {
+    boolean knowsAllStaticGroups() {
         List<Status> all = staticGroups.get();
         return !all.isEmpty()
                 && all.stream().noneMatch(each -> each.membership().members().isEmpty());
     }
 
     /** Returns whether this node knows the members of at least one Raft group. */
-    boolean any() {
+    boolean knowsAnyGroup() {
         return groups.get().stream()
                 .anyMatch(each -> !each.membership().members().isEmpty());
     }
@@ -52,34 +52,35 @@ record LoggedMembership(
      * refer to that directory are ignored. They may still be replaying old log entries.
      */
     boolean hasLeft(long peer, long self, NodeMetadata own) {
-        List<Status> named = groups.get().stream()
-                .filter(each -> listsWithDirectory(each, self, own.data()))
+        List<Status> confirming = groups.get().stream()
+                .filter(each -> listsWithDirectory(each, self, own.directoryId()))
                 .toList();
-        if (named.isEmpty()) {
-            return any() && member(peer) == null;
+        if (confirming.isEmpty()) {
+            return knowsAnyGroup() && member(peer) == null;
         }
         // The groups in which this node may vote before its directory is recorded; see
         // NodeMetadata.refersToThisDirectory.
         List<Status> bootstrapped = own.isJoining() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
-        return Stream.concat(named.stream(), bootstrapped.stream().filter(each -> listsWithDirectory(each, self, 0)))
+        return Stream.concat(
+                        confirming.stream(), bootstrapped.stream().filter(each -> listsWithDirectory(each, self, 0)))
                 .allMatch(each -> each.membership().member(peer) == null);
     }
 
-    private static boolean listsWithDirectory(Status group, long key, long data) {
+    private static boolean listsWithDirectory(Status group, long key, long directoryId) {
         Membership.Member member = group.membership().member(key);
-        return member != null && MemberInfo.of(member).data() == data;
+        return member != null && MemberInfo.of(member).directoryId() == directoryId;
     }
 
     /**
      * Returns whether a node is missing from the newest configuration of any group that was declared at startup and is
      * replicated on all members.
      */
-    boolean lacks(long key) {
+    boolean isMissingFromStaticGroup(long key) {
         return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
 
     /** Returns whether the node {@code self} is the only voter in every group that was declared at startup. */
-    boolean isAlone(long self) {
+    boolean isSoleVoter(long self) {
         return staticGroups.get().stream()
                 .allMatch(each -> each.membership().electorate().isOnly(self));
     }
@@ -105,13 +106,13 @@ record LoggedMembership(
     }
 
     /**
-     * Returns whether every group that lists a node has committed {@code data} as the id of the node's data directory.
-     * Returns false if no group lists the node.
+     * Returns whether every group that lists a node has committed {@code directoryId} as the id of the node's data
+     * directory. Returns false if no group lists the node.
      *
      * <p>Also returns false while a joint configuration demotes the node from voter. The node still counts as a voter
      * of the old configuration, but it held that vote with its previous data directory.
      */
-    boolean name(long key, long data) {
+    boolean confirmsDirectory(long key, long directoryId) {
         boolean found = false;
         for (Status each : groups.get()) {
             if (each.membership().member(key) != null) {
@@ -120,7 +121,7 @@ record LoggedMembership(
                         : each.committed().member(key);
                 if (member == null
                         || (member.outgoing() && member.standing() != Standing.VOTER)
-                        || MemberInfo.of(member).data() != data) {
+                        || MemberInfo.of(member).directoryId() != directoryId) {
                     return false;
                 }
                 found = true;
@@ -141,48 +142,48 @@ record LoggedMembership(
         Membership.Member member = group.membership().member(key);
         return member != null
                 && member.standing() == Standing.VOTER
-                && MemberInfo.of(member).data() != 0;
+                && MemberInfo.of(member).directoryId() != 0;
     }
 
     /**
-     * Returns whether the node has been admitted as a learner with the data directory id {@code data}. Every group that
-     * lists the node must list it in this way, and no joint configuration may still count the node among the old
-     * voters.
+     * Returns whether the node has been admitted as a learner with the data directory id {@code directoryId}. Every
+     * group that lists the node must list it in this way, and no joint configuration may still count the node among the
+     * old voters.
      *
      * <p>Uncommitted configurations count too. That is safe because a leader first commits the node's demotion from
      * voter, and only then appends the configuration with the new directory id.
      */
-    boolean admittedAsLearner(long key, long data) {
-        return known()
-                && !lacks(key)
+    boolean admittedAsLearner(long key, long directoryId) {
+        return knowsAllStaticGroups()
+                && !isMissingFromStaticGroup(key)
                 && groups.get().stream()
                         .map(each -> each.membership().member(key))
                         .allMatch(member -> member == null
                                 || (member.standing() == Standing.LEARNER
                                         && !member.outgoing()
-                                        && MemberInfo.of(member).data() == data));
+                                        && MemberInfo.of(member).directoryId() == directoryId));
     }
 
     /**
      * Returns whether any group's committed configuration lists the node {@code key} with the data directory id {@code
-     * data}.
+     * directoryId}.
      */
-    boolean anyGroupRecords(long key, long data) {
+    boolean anyGroupRecords(long key, long directoryId) {
         return groups.get().stream()
                 .map(each -> each.committed().member(key))
-                .anyMatch(member -> member != null && MemberInfo.of(member).data() == data);
+                .anyMatch(member -> member != null && MemberInfo.of(member).directoryId() == directoryId);
     }
 
     /**
      * Returns whether any group's configuration lists the node {@code key} with a data directory id other than {@code
-     * data}.
+     * directoryId}.
      */
-    boolean recordsOtherDirectory(long key, long data) {
+    boolean recordsOtherDirectory(long key, long directoryId) {
         return groups.get().stream()
                 .map(each -> each.membership().member(key))
                 .anyMatch(member -> member != null
-                        && MemberInfo.of(member).data() != 0
-                        && MemberInfo.of(member).data() != data);
+                        && MemberInfo.of(member).directoryId() != 0
+                        && MemberInfo.of(member).directoryId() != directoryId);
     }
 
     /**
@@ -190,7 +191,7 @@ record LoggedMembership(
      * indexes of the committed configurations, over the groups that are declared at startup and list the node {@code
      * key}. Of two nodes, the node with the higher sum has the newer view.
      */
-    long configured(long key) {
+    long membershipVersion(long key) {
         return staticGroups.get().stream()
                 .filter(each -> each.membership().member(key) != null)
                 .mapToLong(each -> Math.max(

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known
- * @param data the member's directory id; 0 accepts the first one that it presented
+ * @param directoryId the member's directory id; 0 accepts the first one that it presented
  * @param awaitsPromotion whether it is to be promoted to voter once it has caught up
  * @param witness whether it keeps the log without the state
  */
-public record MemberInfo(String id, String address, long data, boolean awaitsPromotion, boolean witness) {
+public record MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion, boolean witness) {
     /**
      * A cache of recently decoded {@code MemberInfo} values, indexed by the hash of their encoded form. Each handshake
      * reads the member lists of all groups. Without the cache, a node with thousands of groups would decode the same
@@ -31,8 +31,8 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 
     /** Creates the details of a regular member, as opposed to a witness, which votes but keeps no application state. */
-    public MemberInfo(String id, String address, long data, boolean awaitsPromotion) {
-        this(id, address, data, awaitsPromotion, false);
+    public MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion) {
+        this(id, address, directoryId, awaitsPromotion, false);
     }
 
     /** Describes a member of which only the id is known, such as an initial voter. */
@@ -87,7 +87,7 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
     }
 
     public MemberInfo at(String newAddress) {
-        return new MemberInfo(id, newAddress, data, awaitsPromotion, witness);
+        return new MemberInfo(id, newAddress, directoryId, awaitsPromotion, witness);
     }
 
     public MemberInfo withData(long newData) {
@@ -95,26 +95,29 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
     }
 
     public MemberInfo withPromotion(boolean wanted) {
-        return new MemberInfo(id, address, data, wanted, witness);
+        return new MemberInfo(id, address, directoryId, wanted, witness);
     }
 
     public MemberInfo witness(boolean is) {
-        return new MemberInfo(id, address, data, awaitsPromotion, is);
+        return new MemberInfo(id, address, directoryId, awaitsPromotion, is);
     }
 
     public Payload encode() {
         Packer packer = new Packer(64);
-        packer.map(
-                1 + (address.isEmpty() ? 0 : 1) + (data == 0 ? 0 : 1) + (awaitsPromotion ? 1 : 0) + (witness ? 1 : 0));
+        packer.map(1
+                + (address.isEmpty() ? 0 : 1)
+                + (directoryId == 0 ? 0 : 1)
+                + (awaitsPromotion ? 1 : 0)
+                + (witness ? 1 : 0));
         packer.string("id");
         packer.string(id);
         if (!address.isEmpty()) {
             packer.string("at");
             packer.string(address);
         }
-        if (data != 0) {
+        if (directoryId != 0) {
             packer.string("data");
-            packer.integer(data);
+            packer.integer(directoryId);
         }
         if (awaitsPromotion) {
             packer.string("rises");
@@ -142,7 +145,7 @@ public record MemberInfo(String id, String address, long data, boolean awaitsPro
             switch (in.string()) {
                 case "id" ->
                     found = new MemberInfo(
-                            in.string(), found.address, found.data, found.awaitsPromotion, found.witness);
+                            in.string(), found.address, found.directoryId, found.awaitsPromotion, found.witness);
                 case "at" -> found = found.at(in.string());
                 case "data" -> found = found.withData(in.integer());
                 case "rises" -> found = found.withPromotion(in.bool());

@@ -117,7 +117,7 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public void distrust(long key) {
-        peerAdmission.peerRegistry().distrust(key);
+        peerAdmission.peerRegistry().markRolledBack(key);
         addresses.renew(List.of(key));
     }
 

@@ -14,33 +14,33 @@ import org.jspecify.annotations.Nullable;
  * <p>Members use it to detect a node that returns without what it acknowledged: with a new directory or with an old
  * copy.
  *
- * @param data the random id of the data directory
+ * @param directoryId the random id of the data directory
  * @param starts the number of starts with this directory; 0 without storage
  * @param quarantined whether members have rejected this directory, so that the node must not vote until it is
  *     readmitted
  * @param joins whether the node joined an existing cluster, and so must not bootstrap one
- * @param met the recorded peers, by node key
+ * @param peers the recorded peers, by node key
  * @param witness whether a witness has made this directory, so that there is no state in it
- * @param resident whether all static groups recorded this directory at some start, so that the node is an initial
+ * @param fullyJoined whether all static groups recorded this directory at some start, so that the node is an initial
  *     member of static groups added later
- * @param namedAt the sum of the configuration indexes at the last readmission, or 0; stored because after a restart the
- *     log may not show them as committed
+ * @param membershipVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
+ *     restart the log may not show them as committed
  * @param incarnations the ids of the latest incarnations, newest first
  */
 public record NodeMetadata(
-        long data,
+        long directoryId,
         long starts,
         boolean quarantined,
         boolean joins,
-        Map<Long, Met> met,
+        Map<Long, PeerIdentity> peers,
         boolean witness,
-        boolean resident,
-        long namedAt,
+        boolean fullyJoined,
+        long membershipVersion,
         List<Long> incarnations) {
     /**
      * The maximum number of peers whose data directory ids the metadata stores. It exceeds the maximum cluster size.
      */
-    static final int MET_MAX = 240;
+    static final int PEERS_MAX = 240;
 
     /**
      * The maximum number of run ids that the metadata stores. The node generates a random run id at each startup.
@@ -55,7 +55,7 @@ public record NodeMetadata(
      * What a peer reported at its last handshake: the id of its data directory, how many times it has been started with
      * that directory, and the random id of its running process.
      */
-    public record Met(long data, long starts, long incarnation) {
+    public record PeerIdentity(long directoryId, long starts, long incarnation) {
         /**
          * Checks whether a peer runs on an old or duplicate copy of its data directory, by comparing its new handshake
          * with its previous one. Returns the evidence as text, or null if there is none.
@@ -64,30 +64,30 @@ public record NodeMetadata(
          * also compares the random id that each run of the peer generates.
          *
          * @param earlier the ids of the peer's earlier runs, newest first
-         * @param metBy the id of the node that recorded the previous handshake, for the returned text
+         * @param recordedBy the id of the node that recorded the previous handshake, for the returned text
          */
         @Nullable
-        String contradiction(Met now, List<Long> earlier, String metBy) {
+        String rollbackEvidence(PeerIdentity now, List<Long> earlier, String recordedBy) {
             if (incarnation == now.incarnation) {
                 return null;
             }
             if (starts == Long.MAX_VALUE) {
                 return "it lacks entries that it had acknowledged";
             }
-            String met = "'" + metBy + "' has met another process at its start " + starts;
+            String recorded = "'" + recordedBy + "' has met another process at its start " + starts;
             if (now.starts <= starts) {
-                return met + ", and this is start " + now.starts;
+                return recorded + ", and this is start " + now.starts;
             }
             // Older releases do not report earlier incarnations.
             long back = now.starts - starts - 1;
             return back >= earlier.size() || earlier.get((int) back) == incarnation
                     ? null
-                    : met + ", which this directory does not record";
+                    : recorded + ", which this directory does not record";
         }
     }
 
     public NodeMetadata {
-        met = Collections.unmodifiableMap(new TreeMap<>(met));
+        peers = Collections.unmodifiableMap(new TreeMap<>(peers));
         incarnations = List.copyOf(incarnations);
     }
 
@@ -95,12 +95,13 @@ public record NodeMetadata(
      * Creates the metadata of a node that is not a witness (a voter without application state). The metadata records no
      * completed join, no configuration index and no ids of earlier runs.
      */
-    public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
-        this(data, starts, quarantined, joins, met, false, false, 0, List.of());
+    public NodeMetadata(
+            long directoryId, long starts, boolean quarantined, boolean joins, Map<Long, PeerIdentity> peers) {
+        this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of());
     }
 
-    public static NodeMetadata fresh(long data, boolean joins) {
-        return new NodeMetadata(data, 0, false, joins, Map.of());
+    public static NodeMetadata fresh(long directoryId, boolean joins) {
+        return new NodeMetadata(directoryId, 0, false, joins, Map.of());
     }
 
     /**
@@ -111,20 +112,21 @@ public record NodeMetadata(
         List<Long> next = Stream.concat(Stream.of(incarnation), incarnations.stream())
                 .limit(INCARNATIONS_MAX)
                 .toList();
-        return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
+        return new NodeMetadata(
+                directoryId, starts + 1, quarantined, joins, peers, witness, fullyJoined, membershipVersion, next);
     }
 
     /**
-     * Returns a copy of this metadata with the data directory id {@code newData}. The copy records the current startup
+     * Returns a copy of this metadata with the data directory id {@code newId}. The copy records the current startup
      * as the node's first with that directory.
      */
-    public NodeMetadata with(long newData) {
+    public NodeMetadata withDirectoryId(long newId) {
         return new NodeMetadata(
-                newData,
+                newId,
                 1,
                 quarantined,
                 joins,
-                met,
+                peers,
                 witness,
                 false,
                 0,
@@ -140,8 +142,8 @@ public record NodeMetadata(
      * Returns the metadata for a data directory that has turned out to be an old copy. The directory gets a new id, and
      * the node must not vote until the leader adds it to the cluster again.
      */
-    public NodeMetadata renewed(long newData) {
-        return with(newData).inQuarantine();
+    public NodeMetadata renewed(long newId) {
+        return withDirectoryId(newId).inQuarantine();
     }
 
     /**
@@ -150,12 +152,12 @@ public record NodeMetadata(
      *
      * <p>A group's first configuration may record no directory id. The result is then true if the node bootstrapped the
      * cluster with its current directory. For a group declared at startup, it is also true if all such groups had
-     * recorded that directory at some startup of the node ({@link #resident}).
+     * recorded that directory at some startup of the node ({@link #fullyJoined}).
      *
-     * @param named the directory id in the configuration, or 0
+     * @param loggedId the directory id in the configuration, or 0
      */
-    public boolean refersToThisDirectory(int group, long named) {
-        return named == 0 ? !joins || (group >= 0 && resident) : named == data;
+    public boolean refersToThisDirectory(int group, long loggedId) {
+        return loggedId == 0 ? !joins || (group >= 0 && fullyJoined) : loggedId == directoryId;
     }
 
     /**
@@ -163,26 +165,27 @@ public record NodeMetadata(
      * groups that are declared at startup. The log of a joining node may hold only outdated configurations.
      */
     public boolean isJoining() {
-        return joins && !resident;
+        return joins && !fullyJoined;
     }
 
     /**
-     * Returns a copy of this metadata with {@code resident} set to true. The flag means that the node has finished
+     * Returns a copy of this metadata with {@code fullyJoined} set to true. The flag means that the node has finished
      * joining: every group declared at startup lists it with its current data directory id.
      */
-    public NodeMetadata settled() {
-        return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, incarnations);
+    public NodeMetadata afterJoining() {
+        return new NodeMetadata(
+                directoryId, starts, quarantined, joins, peers, witness, true, membershipVersion, incarnations);
     }
 
     /**
      * Returns whether a peer's handshake proves that this node has lost its data or runs on an old copy. Called when
      * the local log lists this node as the only voter, but an unknown peer reports a newer configuration.
      *
-     * @param young whether this node has just started
+     * @param justStarted whether this node has just started
      */
-    boolean isDisproved(HandshakeInfo shown, boolean young) {
+    boolean isDataLossProven(HandshakeInfo handshake, boolean justStarted) {
         // A different directory id alone could come from a misconfigured cluster with the same names.
-        return quarantined || shown.yourData() == data || (young && starts == 1);
+        return quarantined || handshake.peerDirectoryId() == directoryId || (justStarted && starts == 1);
     }
 
     /**
@@ -190,7 +193,7 @@ public record NodeMetadata(
      * a new cluster until the leader adds it to the cluster again.
      */
     public NodeMetadata afterDataLoss() {
-        return new NodeMetadata(data, starts, true, true, met, false, false, 0, incarnations);
+        return new NodeMetadata(directoryId, starts, true, true, peers, false, false, 0, incarnations);
     }
 
     /**
@@ -198,31 +201,43 @@ public record NodeMetadata(
      * no longer counts as an initial voter, and must not vote until the leader adds it to the cluster again.
      */
     NodeMetadata inQuarantine() {
-        return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, incarnations);
+        return new NodeMetadata(
+                directoryId, starts, true, true, peers, witness, false, membershipVersion, incarnations);
     }
 
     /**
      * Returns a copy of this metadata which allows the node to vote again, because it has rejoined the cluster after a
-     * data loss. {@code configured} tells how recently it rejoined: it is the sum of the log indexes of the
+     * data loss. {@code version} tells how recently it rejoined: it is the sum of the log indexes of the
      * configuration entries that list the node again.
      */
-    NodeMetadata readmitted(long configured) {
-        return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, incarnations);
+    NodeMetadata readmitted(long version) {
+        return new NodeMetadata(directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations);
     }
 
-    public NodeMetadata ofWitness(boolean is) {
-        return new NodeMetadata(data, starts, quarantined, joins, met, is, resident, namedAt, incarnations);
+    public NodeMetadata ofWitness(boolean asWitness) {
+        return new NodeMetadata(
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                peers,
+                asWitness,
+                fullyJoined,
+                membershipVersion,
+                incarnations);
     }
 
-    public NodeMetadata withPeer(long key, Met peer) {
-        Map<Long, Met> next = new TreeMap<>(met);
+    public NodeMetadata withPeer(long key, PeerIdentity peer) {
+        Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.put(key, peer);
-        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);
+        return new NodeMetadata(
+                directoryId, starts, quarantined, joins, next, witness, fullyJoined, membershipVersion, incarnations);
     }
 
     NodeMetadata withoutPeer(long key) {
-        Map<Long, Met> next = new TreeMap<>(met);
+        Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.remove(key);
-        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, incarnations);
+        return new NodeMetadata(
+                directoryId, starts, quarantined, joins, next, witness, fullyJoined, membershipVersion, incarnations);
     }
 }

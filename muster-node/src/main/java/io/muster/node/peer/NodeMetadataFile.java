@@ -122,12 +122,12 @@ public final class NodeMetadataFile {
     }
 
     private static NodeMetadata decode(ByteBuffer bytes, int at) {
-        Map<Long, NodeMetadata.Met> met = new TreeMap<>();
-        int count = Math.min(NodeMetadata.MET_MAX, bytes.getInt(at + 44));
+        Map<Long, NodeMetadata.PeerIdentity> met = new TreeMap<>();
+        int count = Math.min(NodeMetadata.PEERS_MAX, bytes.getInt(at + 44));
         for (int entry = at + HEAD; entry < at + HEAD + 32 * count; entry += 32) {
             met.put(
                     bytes.getLong(entry),
-                    new NodeMetadata.Met(
+                    new NodeMetadata.PeerIdentity(
                             bytes.getLong(entry + 8), bytes.getLong(entry + 16), bytes.getLong(entry + 24)));
         }
         // Older releases wrote zeros here.
@@ -151,17 +151,17 @@ public final class NodeMetadataFile {
     private static ByteBuffer encode(NodeMetadata metadata, long version) {
         ByteBuffer slot = ByteBuffer.allocate(SLOT);
         slot.putLong(0, MAGIC).putInt(CRC_FROM, 1).putLong(16, version);
-        slot.putLong(24, metadata.data()).putLong(32, metadata.starts());
+        slot.putLong(24, metadata.directoryId()).putLong(32, metadata.starts());
         slot.putInt(
                 40,
                 (metadata.quarantined() ? QUARANTINED : 0)
                         | (metadata.joins() ? JOINS : 0)
                         | (metadata.witness() ? WITNESS : 0)
-                        | (metadata.resident() ? RESIDENT : 0));
-        slot.putInt(44, metadata.met().size()).putLong(NAMED, metadata.namedAt());
+                        | (metadata.fullyJoined() ? RESIDENT : 0));
+        slot.putInt(44, metadata.peers().size()).putLong(NAMED, metadata.membershipVersion());
         slot.position(HEAD);
-        metadata.met().forEach((key, peer) -> slot.putLong(key)
-                .putLong(peer.data())
+        metadata.peers().forEach((key, peer) -> slot.putLong(key)
+                .putLong(peer.directoryId())
                 .putLong(peer.starts())
                 .putLong(peer.incarnation()));
         slot.position(INCARNATIONS);
@@ -175,7 +175,7 @@ public final class NodeMetadataFile {
     }
 
     /** Returns whether the metadata is stored on disk. */
-    boolean keeps() {
+    boolean isPersistent() {
         return device != null;
     }
 

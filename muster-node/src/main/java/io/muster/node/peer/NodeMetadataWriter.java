@@ -34,20 +34,20 @@ public final class NodeMetadataWriter {
     /**
      * Sets the callbacks for the outcome of each write. Must be called before the first {@link #change}.
      *
-     * @param durably called on another thread after each write
+     * @param onDurable called on another thread after each write
      * @param failed called on another thread if a write fails; no further write follows
      */
-    public void begin(Runnable durably, Consumer<Throwable> failed) {
-        whenDurable = durably;
+    public void begin(Runnable onDurable, Consumer<Throwable> failed) {
+        whenDurable = onDurable;
         onFailure = failed;
     }
 
-    public NodeMetadata now() {
+    public NodeMetadata current() {
         return newest.metadata;
     }
 
-    boolean keeps() {
-        return file.keeps();
+    boolean isPersistent() {
+        return file.isPersistent();
     }
 
     /**
@@ -57,7 +57,7 @@ public final class NodeMetadataWriter {
     long change(NodeMetadata next) {
         Version version = new Version(newest.number + 1, next);
         newest = version;
-        if (file.keeps()) {
+        if (file.isPersistent()) {
             write();
         } else {
             durable = version.number;

@@ -41,13 +41,13 @@ public final class PeerAdmission implements HandshakePolicy {
     private final NodeEnvironment environment;
     private final RecentRejections rejections = new RecentRejections();
     private final PeerRegistry peerRegistry;
-    private final JoinRequests claims;
+    private final JoinRequests joinRequests;
     private final LocalIdentity identity;
     private final ClockGuard clockGuard;
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private long warnedAt;
-    private long begunAt;
+    private long startedAt;
 
     public PeerAdmission(
             MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata, NodeEnvironment environment) {
@@ -57,7 +57,7 @@ public final class PeerAdmission implements HandshakePolicy {
         this.environment = environment;
         this.peerRegistry = new PeerRegistry(config, commands, metadata);
         this.clockGuard = new ClockGuard(config, environment);
-        this.claims = peerRegistry.joinRequests();
+        this.joinRequests = peerRegistry.joinRequests();
         this.identity = new LocalIdentity(config.node().id(), metadata, environment);
     }
 
@@ -66,41 +66,43 @@ public final class PeerAdmission implements HandshakePolicy {
      * answer peers' handshakes. Must be called before the first handshake.
      *
      * @param replicas supplies the statuses of all groups
-     * @param everywhere supplies the statuses of the groups that are declared at startup and have a replica on every
+     * @param staticGroups supplies the statuses of the groups that are declared at startup and have a replica on every
      *     member
      * @param members supplies the members' addresses, leaders first
      */
     public void begin(
             Supplier<List<Status>> replicas,
-            Supplier<List<Status>> everywhere,
+            Supplier<List<Status>> staticGroups,
             Supplier<List<Status>> unplaced,
             Supplier<List<String>> members) {
-        logs = new LoggedMembership(replicas, everywhere, unplaced);
+        logs = new LoggedMembership(replicas, staticGroups, unplaced);
         addresses = members;
-        begunAt = environment.nanoTime();
+        startedAt = environment.nanoTime();
     }
 
     @Override
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
-        NodeMetadata own = metadata.now();
-        boolean answers = theirs != null && theirs.lane() == Hello.PROBE;
+        NodeMetadata own = metadata.current();
+        boolean isProbeReply = theirs != null && theirs.lane() == Hello.PROBE;
         return new HandshakeInfo(
-                own.data(),
+                own.directoryId(),
                 own.starts(),
                 config.node().advertise(),
                 config.leadership().eagerness(),
                 requestedAdmission(own),
-                Math.max(own.namedAt(), logs.name(self, own.data()) ? logs.configured(self) : 0),
+                Math.max(
+                        own.membershipVersion(),
+                        logs.confirmsDirectory(self, own.directoryId()) ? logs.membershipVersion(self) : 0),
                 theirs != null && logs.member(theirs.key()) != null,
-                answers ? fitting(addresses.get()) : List.of(),
-                answers ? logs.voters(self) : 0,
+                isProbeReply ? limitToHandshakeSize(addresses.get()) : List.of(),
+                isProbeReply ? logs.voters(self) : 0,
                 config.membership().witness(),
-                own.quarantined() ? 0 : loggedData(peer),
+                own.quarantined() ? 0 : expectedDirectoryId(peer),
                 List.copyOf(peerRegistry.labels().own()),
                 own.incarnations().stream().skip(1).toList(),
-                answers ? Set.of() : peerRegistry.commands(),
-                !answers,
-                answers ? 0 : clockGuard.reported());
+                isProbeReply ? Set.of() : peerRegistry.commands(),
+                !isProbeReply,
+                isProbeReply ? 0 : clockGuard.reported());
     }
 
     /**
@@ -108,20 +110,20 @@ public final class PeerAdmission implements HandshakePolicy {
      * configuration in the local log. If the log lists none, or this node stores nothing on disk, the id comes from the
      * peer's last handshake, which may be outdated.
      */
-    private long loggedData(long peer) {
+    private long expectedDirectoryId(long peer) {
         Membership.Member member = logs.member(peer);
-        long logged = member == null ? 0 : MemberInfo.of(member).data();
-        return logged == 0 || !metadata.keeps() ? peerRegistry.data(peer) : logged;
+        long logged = member == null ? 0 : MemberInfo.of(member).directoryId();
+        return logged == 0 || !metadata.isPersistent() ? peerRegistry.directoryId(peer) : logged;
     }
 
     private HandshakeInfo.Admission requestedAdmission(NodeMetadata own) {
         boolean votes = config.membership().votes();
         if (own.quarantined()) {
-            return logs.any()
+            return logs.knowsAnyGroup()
                     ? HandshakeInfo.Admission.AGAIN
                     : votes ? HandshakeInfo.Admission.VOTER_ANEW : HandshakeInfo.Admission.LEARNER_ANEW;
         }
-        if (logs.known()) {
+        if (logs.knowsAllStaticGroups()) {
             return HandshakeInfo.Admission.NOTHING;
         }
         return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
@@ -131,13 +133,13 @@ public final class PeerAdmission implements HandshakePolicy {
      * Returns whether this node is still waiting to be added to at least one group. Each group's leader adds the node
      * separately, so the node keeps sending join requests while this method returns true.
      */
-    public boolean joins() {
-        HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.now());
+    public boolean isJoining() {
+        HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.current());
         return requestedAdmission == HandshakeInfo.Admission.VOTER
                 || requestedAdmission == HandshakeInfo.Admission.LEARNER;
     }
 
-    private static List<String> fitting(List<String> all) {
+    private static List<String> limitToHandshakeSize(List<String> all) {
         Set<String> some = new LinkedHashSet<>();
         int chars = 0;
         for (String each : new LinkedHashSet<>(all)) {
@@ -151,13 +153,13 @@ public final class PeerAdmission implements HandshakePolicy {
 
     @Override
     public @Nullable Refusal admit(Hello theirs, boolean present) {
-        if (theirs.info().data() == 0) {
+        if (theirs.info().directoryId() == 0) {
             return null;
         }
         Refusal refusal = decide(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // Other rejected peers are not recorded, because they may merely share a member's id.
-            peerRegistry.note(theirs.key(), theirs.info());
+            peerRegistry.onHandshake(theirs.key(), theirs.info());
         }
         if (refusal == null) {
             clockGuard.note(theirs.key(), theirs.info().clockMillis());
@@ -166,12 +168,12 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     private @Nullable Refusal decide(Hello theirs, boolean present) {
-        NodeMetadata.Met directory = AdmissionDecision.directoryOf(theirs);
+        NodeMetadata.PeerIdentity directory = AdmissionDecision.directoryOf(theirs);
         String id = config.node().id();
-        return switch (AdmissionDecision.of(theirs, metadata.now(), metadata.keeps(), logs)) {
+        return switch (AdmissionDecision.of(theirs, metadata.current(), metadata.isPersistent(), logs)) {
             case KNOWN -> null;
             case RECORD -> {
-                claims.remove(theirs.key());
+                joinRequests.remove(theirs.key());
                 peerRegistry.record(theirs.key(), directory, logs);
                 yield null;
             }
@@ -180,13 +182,14 @@ public final class PeerAdmission implements HandshakePolicy {
                 yield null;
             }
             case ROLLED_BACK -> {
-                NodeMetadata.Met known =
-                        Objects.requireNonNull(metadata.now().met().get(theirs.key()));
+                NodeMetadata.PeerIdentity known =
+                        Objects.requireNonNull(metadata.current().peers().get(theirs.key()));
                 yield new Refusal(
                         DisconnectReason.OLD_DATA,
                         "the data directory of '" + theirs.nodeId()
                                 + "' has gone back in time, or another process has a" + " copy of it: "
-                                + known.contradiction(directory, theirs.info().incarnations(), id));
+                                + known.rollbackEvidence(
+                                        directory, theirs.info().incarnations(), id));
             }
             case OTHER_CLUSTER ->
                 new Refusal(
@@ -195,30 +198,30 @@ public final class PeerAdmission implements HandshakePolicy {
                                 + " two clusters are called '" + config.node().clusterName()
                                 + "'. Give each its own muster.cluster.name, and check the peer addresses. If an old"
                                 + " copy of its data was restored, start it with an empty directory");
-            case OTHER_DIRECTORY -> lost(theirs, present);
+            case OTHER_DIRECTORY -> rejectOtherDirectory(theirs, present);
         };
     }
 
     /**
-     * Returns whether {@code named}, the data directory id that a group's configuration lists for this node, refers to
-     * this node's current directory. Always true on a node without storage.
+     * Returns whether {@code loggedId}, the data directory id that a group's configuration lists for this node, refers
+     * to this node's current directory. Always true on a node without storage.
      */
-    public boolean refersToThisDirectory(int group, long named) {
-        return !metadata.keeps() || metadata.now().refersToThisDirectory(group, named);
+    public boolean refersToThisDirectory(int group, long loggedId) {
+        return !metadata.isPersistent() || metadata.current().refersToThisDirectory(group, loggedId);
     }
 
     /**
      * Returns whether this node may act as an initial member of a group, which requires that the group's first
-     * configuration refers to this node's current data directory. {@code named} is the directory id in that
+     * configuration refers to this node's current data directory. {@code loggedId} is the directory id in that
      * configuration. Thread-safe.
      */
-    public boolean bootstraps(int group, long named) {
-        return metadata.now().refersToThisDirectory(group, named);
+    public boolean bootstraps(int group, long loggedId) {
+        return metadata.current().refersToThisDirectory(group, loggedId);
     }
 
     /** Returns whether this node has ever rejoined the cluster after losing its data. */
     public boolean wasQuarantined() {
-        return metadata.now().namedAt() > 0;
+        return metadata.current().membershipVersion() > 0;
     }
 
     /**
@@ -226,17 +229,17 @@ public final class PeerAdmission implements HandshakePolicy {
      * directories recorded for them.
      */
     public boolean hasStorage() {
-        return metadata.keeps();
+        return metadata.isPersistent();
     }
 
-    private Refusal lost(Hello theirs, boolean present) {
+    private Refusal rejectOtherDirectory(Hello theirs, boolean present) {
         if (present) {
             return new Refusal(
                     DisconnectReason.DUPLICATE_ID,
                     "another process with muster.node.id '" + theirs.nodeId() + "' and other data is connected with '"
                             + config.node().id() + "'; give every node its own");
         }
-        claims.put(theirs, true, environment.nanoTime());
+        joinRequests.put(theirs, true, environment.nanoTime());
         return new Refusal(
                 DisconnectReason.OTHER_DATA,
                 "node '" + theirs.nodeId() + "' has a different data directory than '"
@@ -246,25 +249,25 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     @Override
-    public void asked(Hello theirs) {
-        unknown(theirs);
-        HandshakeInfo shown = theirs.info();
+    public void onProbe(Hello theirs) {
+        onUnknownPeer(theirs);
+        HandshakeInfo handshake = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
         // A removed node may rejoin only with an empty directory. A member's data loss is detected when it connects.
-        boolean wants = shown.requestedAdmission().joins()
-                && !(member && shown.requestedAdmission().anew());
-        if (wants && shown.data() != 0) {
-            NodeMetadata.Met known = metadata.now().met().get(theirs.key());
-            if (!member || (known != null && known.data() != shown.data())) {
-                claims.put(theirs, member, environment.nanoTime());
-            } else if (logs.lacks(theirs.key())) {
-                claims.put(theirs, false, environment.nanoTime());
+        boolean wantsToJoin = handshake.requestedAdmission().joins()
+                && !(member && handshake.requestedAdmission().isQuarantinedWithoutLog());
+        if (wantsToJoin && handshake.directoryId() != 0) {
+            NodeMetadata.PeerIdentity known = metadata.current().peers().get(theirs.key());
+            if (!member || (known != null && known.directoryId() != handshake.directoryId())) {
+                joinRequests.put(theirs, member, environment.nanoTime());
+            } else if (logs.isMissingFromStaticGroup(theirs.key())) {
+                joinRequests.put(theirs, false, environment.nanoTime());
             }
         }
     }
 
     @Override
-    public void dismissed(DisconnectReason reason, String text, long peer) {
+    public void onDisconnect(DisconnectReason reason, String text, long peer) {
         switch (reason) {
             case GIVEN_UP -> identity.onClusterGivenUp(text);
             case OTHER_DATA -> identity.onOtherDirectory(text, peer, logs);
@@ -283,9 +286,10 @@ public final class PeerAdmission implements HandshakePolicy {
      * loss, this node stops voting. Otherwise it logs a warning.
      */
     @Override
-    public void unknown(Hello theirs) {
-        boolean newer = theirs.info().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
-        if (!metadata.keeps() || !newer || !logs.isAlone(self)) {
+    public void onUnknownPeer(Hello theirs) {
+        boolean newer =
+                theirs.info().membershipVersion() > logs.membershipVersion(self) && logs.member(theirs.key()) == null;
+        if (!metadata.isPersistent() || !newer || !logs.isSoleVoter(self)) {
             return;
         }
         long now = environment.nanoTime();
@@ -293,8 +297,9 @@ public final class PeerAdmission implements HandshakePolicy {
                 "'" + theirs.nodeId() + "' is a member of this cluster, but this node's log lists no other member";
         String remedy = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
-        if (metadata.now().isDisproved(theirs.info(), now - begunAt < JoinRequests.TTL_NANOS)) {
-            dismissed(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
+        if (metadata.current().isDataLossProven(theirs.info(), now - startedAt < JoinRequests.TTL_NANOS)) {
+            onDisconnect(
+                    DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // The peer could also be a misconfigured node of another cluster, so this is only a warning.
             warnedAt = now;
@@ -307,7 +312,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     @Override
-    public void refused(PeerAddress address, DisconnectReason reason, String text) {
+    public void onRefusal(PeerAddress address, DisconnectReason reason, String text) {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 
@@ -338,8 +343,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** Returns the pending requests of nodes that want to join the cluster, or to rejoin it after losing their data. */
-    public JoinRequests claims() {
-        return claims;
+    public JoinRequests joinRequests() {
+        return joinRequests;
     }
 
     public PeerRegistry peerRegistry() {

@@ -31,7 +31,7 @@ public final class PeerRegistry {
             @Nullable HandshakeInfo handshake,
             @Nullable Set<Integer> lacking,
             long metadataVersion,
-            NodeMetadata.@Nullable Met readmitted) {
+            NodeMetadata.@Nullable PeerIdentity readmitted) {
         static final Peer UNKNOWN = new Peer(null, null, 0, null);
     }
 
@@ -75,28 +75,28 @@ public final class PeerRegistry {
      * Keeps in memory what a peer has reported in its latest handshake, including its labels. Also determines which of
      * this node's command types the peer cannot apply.
      */
-    public void note(long key, HandshakeInfo shown) {
+    public void onHandshake(long key, HandshakeInfo handshake) {
         Set<Integer> unknown = null;
         // A witness applies no commands.
-        if (!shown.witness() && !commands.isEmpty() && !shown.commands().equals(commands)) {
+        if (!handshake.witness() && !commands.isEmpty() && !handshake.commands().equals(commands)) {
             // A peer that lists no commands may know all of them.
-            unknown = shown.commands().isEmpty() ? new TreeSet<>() : new TreeSet<>(commands);
-            unknown.removeAll(shown.commands());
+            unknown = handshake.commands().isEmpty() ? new TreeSet<>() : new TreeSet<>(commands);
+            unknown.removeAll(handshake.commands());
         }
         Peer old = peer(key);
-        put(key, new Peer(shown, unknown, old.metadataVersion, old.readmitted));
-        labels.reported(key, shown.labels());
+        put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
+        labels.reported(key, handshake.labels());
     }
 
     /**
      * Stores the identity of a peer's current data directory in this node's durable metadata. If the metadata is full,
      * first drops the peers that are no longer members.
      */
-    void record(long key, NodeMetadata.Met directory, LoggedMembership logs) {
-        NodeMetadata own = metadata.now();
-        if (own.met().size() >= NodeMetadata.MET_MAX) {
+    void record(long key, NodeMetadata.PeerIdentity directory, LoggedMembership logs) {
+        NodeMetadata own = metadata.current();
+        if (own.peers().size() >= NodeMetadata.PEERS_MAX) {
             // No cluster has this many members, so some of these have left.
-            for (long old : own.met().keySet()) {
+            for (long old : own.peers().keySet()) {
                 if (logs.member(old) == null) {
                     own = own.withoutPeer(old);
                     peers.remove(old);
@@ -113,7 +113,7 @@ public final class PeerRegistry {
      * a data loss, but the local log does not show that yet. {@link #tick} stores the identity on disk once the log has
      * caught up.
      */
-    void expect(long key, NodeMetadata.Met directory) {
+    void expect(long key, NodeMetadata.PeerIdentity directory) {
         Peer old = peer(key);
         put(key, new Peer(old.handshake, old.lacking, old.metadataVersion, directory));
     }
@@ -122,10 +122,11 @@ public final class PeerRegistry {
      * Records that a voter has lost log entries that it once acknowledged. The voter's next handshake is then rejected
      * as coming from an old copy of its data directory.
      */
-    void distrust(long key) {
-        NodeMetadata.Met known = metadata.now().met().get(key);
+    void markRolledBack(long key) {
+        NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
         if (known != null) {
-            metadata.change(metadata.now().withPeer(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
+            metadata.change(metadata.current()
+                    .withPeer(key, new NodeMetadata.PeerIdentity(known.directoryId(), Long.MAX_VALUE, 0)));
         }
     }
 
@@ -136,8 +137,8 @@ public final class PeerRegistry {
     void tick(long now, LoggedMembership logs) {
         if (anyAhead) {
             new TreeSet<>(peers.keySet()).forEach(key -> {
-                NodeMetadata.Met expected = peer(key).readmitted;
-                if (expected != null && logs.name(key, expected.data())) {
+                NodeMetadata.PeerIdentity expected = peer(key).readmitted;
+                if (expected != null && logs.confirmsDirectory(key, expected.directoryId())) {
                     record(key, expected, logs);
                 }
             });
@@ -148,16 +149,17 @@ public final class PeerRegistry {
     /**
      * Returns the id of a node's data directory. Returns 0 if the id is unknown or the local node runs without storage.
      */
-    public long data(long key) {
-        if (!metadata.keeps()) {
+    public long directoryId(long key) {
+        if (!metadata.isPersistent()) {
             return 0;
         }
         if (key == self) {
-            return metadata.now().data();
+            return metadata.current().directoryId();
         }
-        NodeMetadata.Met expected = peer(key).readmitted;
-        NodeMetadata.Met met = expected == null ? metadata.now().met().get(key) : expected;
-        return met == null ? 0 : met.data();
+        NodeMetadata.PeerIdentity expected = peer(key).readmitted;
+        NodeMetadata.PeerIdentity identity =
+                expected == null ? metadata.current().peers().get(key) : expected;
+        return identity == null ? 0 : identity.directoryId();
     }
 
     /**
@@ -172,7 +174,7 @@ public final class PeerRegistry {
      * Returns whether this node may process a peer's Raft messages. It may do so once it has saved to disk which data
      * directory the peer presented in its handshake.
      */
-    public boolean mayCount(long key) {
+    public boolean mayProcessMessages(long key) {
         return metadata.isDurable() || peer(key).metadataVersion <= metadata.durable();
     }
 
@@ -190,21 +192,22 @@ public final class PeerRegistry {
      * handshakes. These values can be missing because a group's first configuration holds only node ids.
      */
     MemberInfo completed(long key, MemberInfo logged) {
-        NodeMetadata own = metadata.now();
-        NodeMetadata.Met peer = key == self
-                ? new NodeMetadata.Met(own.data(), own.starts(), 0)
-                : own.met().get(key);
+        NodeMetadata own = metadata.current();
+        NodeMetadata.PeerIdentity peer = key == self
+                ? new NodeMetadata.PeerIdentity(own.directoryId(), own.starts(), 0)
+                : own.peers().get(key);
         if (peer == null) {
             return logged;
         }
         // The peer may have come with another directory since, under which it was just readmitted.
         HandshakeInfo last = of(key);
-        boolean present = last == null || last.data() == peer.data();
-        boolean names = logged.data() == 0 || (peer.starts() == 0 && !metadata.keeps() && present);
+        boolean present = last == null || last.directoryId() == peer.directoryId();
+        boolean usesReportedId =
+                logged.directoryId() == 0 || (peer.starts() == 0 && !metadata.isPersistent() && present);
         return new MemberInfo(
                 logged.id(),
                 logged.address().isEmpty() ? address(key) : logged.address(),
-                names ? peer.data() : logged.data(),
+                usesReportedId ? peer.directoryId() : logged.directoryId(),
                 logged.awaitsPromotion(),
                 witness(key, logged));
     }
@@ -220,7 +223,7 @@ public final class PeerRegistry {
      *
      * @param nameOf maps a node key to the member's node id, or to null if the node has left the cluster
      */
-    public @Nullable String whoLacks(int command, LongFunction<@Nullable String> nameOf) {
+    public @Nullable String memberLacking(int command, LongFunction<@Nullable String> nameOf) {
         if (command == 0 || !mixed) {
             return null;
         }
@@ -274,13 +277,13 @@ public final class PeerRegistry {
      */
     public boolean isQuarantined(long key) {
         HandshakeInfo last = of(key);
-        return last != null && last.requestedAdmission().again();
+        return last != null && last.requestedAdmission().isQuarantined();
     }
 
     /** Returns whether a node's settings allow it to become leader; true for a peer that has not connected yet. */
     public boolean mayLead(long key) {
         HandshakeInfo last = of(key);
-        return key == self ? config.leadership().patience() > 0 : last == null || last.leads() > 0;
+        return key == self ? config.leadership().patience() > 0 : last == null || last.leaderRank() > 0;
     }
 
     /**
@@ -298,6 +301,6 @@ public final class PeerRegistry {
      */
     public int eagerness(long key) {
         HandshakeInfo last = of(key);
-        return last == null ? 0 : last.leads();
+        return last == null ? 0 : last.leaderRank();
     }
 }

@@ -66,7 +66,7 @@ final class SnapshotFetch {
     }
 
     /** Returns whether the source node has replied that it does not have this snapshot. */
-    boolean gone() {
+    boolean isMissingAtSource() {
         return gone;
     }
 
@@ -78,7 +78,7 @@ final class SnapshotFetch {
     }
 
     /** Returns whether the sender is so slow that another one should be tried. */
-    boolean slow(long nowNanos) {
+    boolean isTooSlow(long nowNanos) {
         if (download == null) {
             return false;
         }

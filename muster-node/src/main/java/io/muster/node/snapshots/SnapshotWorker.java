@@ -330,7 +330,7 @@ public final class SnapshotWorker implements Duty {
             }
             if (search.found() != null) {
                 leaveIfIdle(active, now);
-            } else if (active.gone() || active.silence(now) >= pace.timeoutNanos()) {
+            } else if (active.isMissingAtSource() || active.silence(now) >= pace.timeoutNanos()) {
                 switchSource(active, now);
             }
             return active != fetch || active.step(now, out);
@@ -390,9 +390,9 @@ public final class SnapshotWorker implements Duty {
      * partial file is kept, so that the download can resume from another node.
      */
     private void leaveIfIdle(SnapshotFetch active, long now) {
-        if (active.gone()) {
+        if (active.isMissingAtSource()) {
             search.dismiss();
-        } else if (active.slow(now)) {
+        } else if (active.isTooSlow(now)) {
             search.avoid(active.peer(), now);
             search.dismiss();
         } else {
@@ -413,10 +413,10 @@ public final class SnapshotWorker implements Duty {
         Offer offer = Objects.requireNonNull(offers.get(active.group()));
         if (offer.peer != active.peer()) {
             active.askFrom(offer.peer, now);
-        } else if (active.gone() && !offer.mark.equals(active.mark())) {
+        } else if (active.isMissingAtSource() && !offer.mark.equals(active.mark())) {
             active.abort();
             fetch = null; // The next iteration starts with the latest offer.
-        } else if (active.gone()) {
+        } else if (active.isMissingAtSource()) {
             active.abort();
             fail(active, "the node that offered it does not have it any more");
         } else if (active.silence(now) >= TRIES * pace.timeoutNanos()) {

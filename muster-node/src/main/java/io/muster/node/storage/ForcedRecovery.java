@@ -144,7 +144,7 @@ public final class ForcedRecovery {
             SortedSet<Integer> groups = log.groups();
             groups.addAll(snapshots.groups());
             List<Write> writes = new ArrayList<>();
-            long data = metadata.metadata().data();
+            long data = metadata.metadata().directoryId();
             Instant now = environment.clock().instant();
             groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, now, writes)));
             if (kept.stream().allMatch(group -> group.lastIndex() == 0)) {

@@ -41,13 +41,13 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
      * {@code data}. Only groups that are replicated on every member count. Returns false if the log holds no such
      * group.
      */
-    boolean name(long key, long data) {
+    boolean confirmDirectory(long key, long data) {
         Set<Integer> known = log.groups();
         return common().anyMatch(known::contains)
                 && common().filter(known::contains).allMatch(group -> {
                     Membership members = committed(restored(group));
                     Membership.Member member = members == null ? null : members.member(key);
-                    return member != null && MemberInfo.of(member).data() == data;
+                    return member != null && MemberInfo.of(member).directoryId() == data;
                 });
     }
 
@@ -60,7 +60,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         return common().map(group -> newest(restored(group)))
                 .filter(members -> members != null && members.electorate().isOnly(key))
                 .map(members -> MemberInfo.of(Objects.requireNonNull(members.member(key)))
-                        .data())
+                        .directoryId())
                 .filter(data -> data != 0)
                 .findFirst();
     }

@@ -113,7 +113,7 @@ record LogOpener(
         if (empty
                 && metadata.starts() > 0
                 && !metadata.joins()
-                && metadata.met().isEmpty()) {
+                && metadata.peers().isEmpty()) {
             throw NodeStorage.rejected(where + " belongs to a node that has run, and " + who
                     + " provides a log that is empty. It has never met a peer to resynchronize from:"
                     + " restore the log, or empty the directory to start without the data");

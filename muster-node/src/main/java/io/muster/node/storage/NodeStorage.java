@@ -201,7 +201,7 @@ public record NodeStorage(
 
     private static NodeMetadata next(NodeMetadata metadata, boolean other, RandomGenerator random) {
         NodeMetadata started = metadata.started(random.nextLong() | 1);
-        return other ? started.with(random.nextLong() | 1) : started;
+        return other ? started.withDirectoryId(random.nextLong() | 1) : started;
     }
 
     /**
@@ -261,7 +261,7 @@ public record NodeStorage(
             InitialEntries first = new InitialEntries(log, snapshots, groups, placed);
             NodeMetadata metadata = reconcile(directory.metadata.metadata(), empty, first, id);
             ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
-            if (metadata.resident() && !directory.metadata.metadata().resident()) {
+            if (metadata.fullyJoined() && !directory.metadata.metadata().fullyJoined()) {
                 // The flag must be durable before a group's first entry depends on it.
                 directory.metadata.write(metadata);
             }
@@ -313,7 +313,7 @@ public record NodeStorage(
      */
     private static NodeMetadata reconcile(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);
-        boolean bootstrapped = !found.joins() && !found.met().isEmpty();
+        boolean bootstrapped = !found.joins() && !found.peers().isEmpty();
         if (empty && (bootstrapped || !first.snapshots().groups().isEmpty())) {
             // The node's acknowledgements and votes were lost with the log.
             requireOtherVoters(first.snapshots(), id, found);
@@ -327,7 +327,9 @@ public record NodeStorage(
                     .map(data -> NodeMetadata.fresh(data, false))
                     .orElse(found);
         }
-        return metadata.isJoining() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
+        return metadata.isJoining() && first.confirmDirectory(self, metadata.directoryId())
+                ? metadata.afterJoining()
+                : metadata;
     }
 
     /**
@@ -403,7 +405,7 @@ public record NodeStorage(
                 boolean meant = metadata.starts() == 0
                         || (member != null
                                 && metadata.refersToThisDirectory(
-                                        group, MemberInfo.of(member).data()));
+                                        group, MemberInfo.of(member).directoryId()));
                 if (meant && then.electorate().decidedBy(voter -> voter == self)) {
                     throw rejected("muster.data.dir: the log is empty, but there is a snapshot of group " + group
                             + " at entry " + mark.last().index() + ", and no other voter has what came after it:"

@@ -349,7 +349,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         }
         NodeMetadata metadata =
                 known == null ? NodeMetadata.fresh(environment.random().nextLong() | 1, true) : known;
-        if (metadata.met().isEmpty() && !metadata.quarantined() && !others) {
+        if (metadata.peers().isEmpty() && !metadata.quarantined() && !others) {
             throw failed(
                     StorageException.Reason.CORRUPT,
                     "nothing was repaired: this node has never met a peer to resynchronize from."

@@ -311,7 +311,7 @@ public final class StagedBackup {
                 device, NodeMetadata.fresh(environment.random().nextLong() | 1, false));
         NodeMetadata metadata = file.metadata();
         file.write(metadata);
-        Payload alone = ForcedRecovery.alone(owner, metadata.data());
+        Payload alone = ForcedRecovery.alone(owner, metadata.directoryId());
         LogOpener opener = new LogOpener(config, storage, directory, device, environment.random(), environment.clock());
         try (LogStore log = opener.open(owner, known.isPresent(), groups, metadata);
                 SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device);

@@ -46,7 +46,7 @@ public final class CommandCompatibility {
         try {
             for (byte[] command : Envelope.commands(envelope.toArray())) {
                 int number = handler.number(command);
-                String older = handler.hasApplied(number) ? null : all.whoLacks(number, node::nameOf);
+                String older = handler.hasApplied(number) ? null : all.memberLacking(number, node::nameOf);
                 if (older != null) {
                     return lacks(older, handler.describe(command), id);
                 }

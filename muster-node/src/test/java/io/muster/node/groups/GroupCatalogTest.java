@@ -214,11 +214,11 @@ class GroupCatalogTest {
         assertEquals(
                 0,
                 MemberInfo.of(Objects.requireNonNull(first.member(NodeKey.of("n1"))))
-                        .data());
+                        .directoryId());
         assertEquals(
                 7,
                 MemberInfo.of(Objects.requireNonNull(first.member(NodeKey.of("n2"))))
-                        .data());
+                        .directoryId());
         assertEquals(2, first.electorate().voters().size());
     }
 }

@@ -48,7 +48,7 @@ class AutopilotTest extends AdmissionFixture {
         assertNull(answer(6, 1, 101));
         Membership.Member next = after(Standing.VOTER, MemberInfo.of("n2").withData(5));
         assertEquals(Standing.LEARNER, next.standing());
-        assertEquals(6, MemberInfo.of(next).data());
+        assertEquals(6, MemberInfo.of(next).directoryId());
     }
 
     @Test

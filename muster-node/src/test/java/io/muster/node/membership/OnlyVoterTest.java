@@ -28,22 +28,22 @@ class OnlyVoterTest extends AdmissionFixture {
         Hello member = n2(5, 3, 100, Admission.NOTHING, 4);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         try (LogLines log = new LogLines()) {
-            admission.asked(member);
-            admission.asked(member);
+            admission.onProbe(member);
+            admission.onProbe(member);
             assertFalse(
                     admission.identity().isQuarantined(), "it may have a wrong address, and belong to another cluster");
             assertEquals(1, log.with("there are two clusters now").size(), "the operator is warned");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
-        admission.asked(n2(5, 3, 100, Admission.VOTER, 0));
+        admission.onProbe(n2(5, 3, 100, Admission.VOTER, 0));
         assertFalse(admission.identity().isQuarantined(), "it is about to join");
-        admission.asked(member);
+        admission.onProbe(member);
         assertTrue(admission.identity().isQuarantined());
         assertTrue(String.valueOf(admission.identity().rejectionReason()).contains("empty muster.data.dir"));
         assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
-        admission.unknown(n2(5, 3, 100, Admission.NOTHING, 4, 7));
+        admission.onUnknownPeer(n2(5, 3, 100, Admission.NOTHING, 4, 7));
         assertTrue(admission.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
     }
 
@@ -68,7 +68,7 @@ class OnlyVoterTest extends AdmissionFixture {
         status = status(naming("n1", 7), 3, 3);
         assertEquals(new Input.Disowned(false), group.takeDisowned());
 
-        standsAloneWithoutAName(NodeMetadata.fresh(7, true).settled(), false);
+        standsAloneWithoutAName(NodeMetadata.fresh(7, true).afterJoining(), false);
         assertEquals(new Input.Disowned(true), fence(-5).takeDisowned(), "nobody knows when this one began");
     }
 }

@@ -31,7 +31,8 @@ class AdmissionDecisionTest {
             Admission requestedAdmission,
             long logged,
             AdmissionDecision expected) {
-        NodeMetadata own = NodeMetadata.fresh(1, false).withPeer(AdmissionFixture.N2, new NodeMetadata.Met(5, 3, 30));
+        NodeMetadata own =
+                NodeMetadata.fresh(1, false).withPeer(AdmissionFixture.N2, new NodeMetadata.PeerIdentity(5, 3, 30));
         List<Status> groups = List.of(AdmissionFixture.status(AdmissionFixture.naming(logged), 9, 9));
         LoggedMembership logs = new LoggedMembership(() -> groups, () -> groups, () -> groups);
         assertEquals(expected, AdmissionDecision.of(n2(data, starts, process, requestedAdmission), own, true, logs));

@@ -11,27 +11,27 @@ class LocalIdentityTest extends AdmissionFixture {
     @Test
     void restartedLearnerIgnoresAnOutdatedPeersClaimThatTheLearnerLostItsData() {
         status = status(naming("n1", 1), 110, 0);
-        admission.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "stale", N2);
         assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());
     }
 
     @Test
     void nodeStopsVotingIfItsLogConfirmsAPeersReportThatTheNodeLostData() {
         status = status(naming("n1", 7), 110, 0);
-        admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "lost", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
     void nodeStopsVotingWhenToldByAPeerThatItRunsOnAnOldDiskCopy() {
         status = status(naming("n1", 1), 110, 0);
-        admission.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
+        admission.onDisconnect(DisconnectReason.OLD_DATA, "rolled back", N2);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());
     }
 
     @Test
     void nodeThatLostDataMayVoteAgainOnlyOnceItsRejoiningIsCommitted() {
-        admission.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "lost", N2);
         status = status(naming("n1", 1), 110, 0);
         admission.tick(0);
         assertEquals(LocalIdentity.State.QUARANTINED, admission.identity().state());

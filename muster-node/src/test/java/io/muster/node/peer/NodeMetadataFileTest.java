@@ -45,19 +45,24 @@ class NodeMetadataFileTest {
                 7,
                 true,
                 false,
-                Map.of(5L, new NodeMetadata.Met(1, 2, 3), 6L, new NodeMetadata.Met(-1, Long.MAX_VALUE, -3)));
+                Map.of(
+                        5L,
+                        new NodeMetadata.PeerIdentity(1, 2, 3),
+                        6L,
+                        new NodeMetadata.PeerIdentity(-1, Long.MAX_VALUE, -3)));
         open().write(full);
         assertEquals(full, open().metadata());
-        open().write(full.readmitted(77).settled());
-        assertEquals(full.readmitted(77).settled(), open().metadata());
-        assertTrue(open().keeps());
+        open().write(full.readmitted(77).afterJoining());
+        assertEquals(full.readmitted(77).afterJoining(), open().metadata());
+        assertTrue(open().isPersistent());
     }
 
     @Test
     void metadataForTheMaximumNumberOfPeersFitsIntoTheFile() {
         NodeMetadata full = FRESH;
-        for (long key = 1; key <= NodeMetadata.MET_MAX; key++) {
-            full = full.withPeer(key, new NodeMetadata.Met(key, key, key)).started(-key);
+        for (long key = 1; key <= NodeMetadata.PEERS_MAX; key++) {
+            full = full.withPeer(key, new NodeMetadata.PeerIdentity(key, key, key))
+                    .started(-key);
         }
         assertEquals(NodeMetadata.INCARNATIONS_MAX, full.incarnations().size());
         open().write(full);
@@ -86,7 +91,7 @@ class NodeMetadataFileTest {
             first.write(met);
             disk.forgetOnFailedForce(true);
             disk.failAt(CrashDevice.Op.FORCE);
-            assertThrows(LogFailedException.class, () -> first.write(met.settled()));
+            assertThrows(LogFailedException.class, () -> first.write(met.afterJoining()));
             disk.failWith((op, name) -> {});
 
             NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);
@@ -142,6 +147,6 @@ class NodeMetadataFileTest {
         LogFailedException failed = assertThrows(LogFailedException.class, () -> file.write(FRESH.started(1)));
         assertTrue(String.valueOf(failed.getMessage()).startsWith("node.diary at offset"), failed::toString);
         assertEquals(FRESH, file.metadata(), "what is not durable does not stand in it");
-        assertFalse(NodeMetadataFile.inMemory(FRESH).keeps());
+        assertFalse(NodeMetadataFile.inMemory(FRESH).isPersistent());
     }
 }

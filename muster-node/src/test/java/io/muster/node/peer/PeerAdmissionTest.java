@@ -52,13 +52,13 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void nodeOfAnotherClusterThatUsesAMembersIdIsRejectedAsWrongCluster() {
         assertNull(answer(5, 1, 100));
-        long own = admission.info(0, null).data();
+        long own = admission.info(0, null).directoryId();
         assertEquals(DisconnectReason.WRONG_CLUSTER, answer(n2(6, 9, 103, Admission.NOTHING, 7, own + 1), false));
-        assertTrue(admission.claims().all().isEmpty());
+        assertTrue(admission.joinRequests().all().isEmpty());
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Admission.NOTHING, 0, own), false));
-        assertEquals(5, admission.info(N2, null).yourData());
-        assertEquals(0, admission.info(0, null).yourData());
-        admission.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
+        assertEquals(5, admission.info(N2, null).peerDirectoryId());
+        assertEquals(0, admission.info(0, null).peerDirectoryId());
+        admission.onDisconnect(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
         assertFalse(admission.identity().isQuarantined());
     }
 
@@ -71,25 +71,25 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void memberOfOnlyOneGroupAsksToJoinTheOthers() {
         groups(THREE, Membership.NONE);
-        assertTrue(admission.joins());
+        assertTrue(admission.isJoining());
         assertEquals(Admission.VOTER, admission.info(0, null).requestedAdmission());
         groups(THREE, THREE);
-        assertFalse(admission.joins());
-        admission.asked(n2(5, 1, 100, Admission.VOTER));
-        assertEquals(0, admission.claims().all().size());
+        assertFalse(admission.isJoining());
+        admission.onProbe(n2(5, 1, 100, Admission.VOTER));
+        assertEquals(0, admission.joinRequests().all().size());
         groups(THREE, Membership.ofVoters(N1));
-        admission.asked(n2(5, 1, 100, Admission.VOTER));
-        assertEquals(1, admission.claims().all().size());
-        assertFalse(admission.claims().all().iterator().next().lost());
+        admission.onProbe(n2(5, 1, 100, Admission.VOTER));
+        assertEquals(1, admission.joinRequests().all().size());
+        assertFalse(admission.joinRequests().all().iterator().next().lostData());
     }
 
     @Test
     void messagesOfANewPeerAreProcessedOnlyAfterItsDataDirectoryIdIsOnDisk() {
         assertNull(answer(5, 1, 100));
-        assertFalse(admission.peerRegistry().mayCount(N2));
-        assertTrue(admission.peerRegistry().mayCount(NodeKey.of("n3")));
+        assertFalse(admission.peerRegistry().mayProcessMessages(N2));
+        assertTrue(admission.peerRegistry().mayProcessMessages(NodeKey.of("n3")));
         writeMetadata();
-        assertTrue(admission.peerRegistry().mayCount(N2));
+        assertTrue(admission.peerRegistry().mayProcessMessages(N2));
         open(NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(2, false)));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "also after a restart of this node");
     }
@@ -98,15 +98,16 @@ class PeerAdmissionTest extends AdmissionFixture {
     void peerWithANewDataDirectoryIsAcceptedOnlyOnceACommittedConfigurationListsIt() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101));
-        JoinRequests.Claim claim = admission.claims().all().iterator().next();
-        assertEquals(6, claim.data());
-        assertTrue(claim.lost());
+        JoinRequests.JoinRequest claim =
+                admission.joinRequests().all().iterator().next();
+        assertEquals(6, claim.directoryId());
+        assertTrue(claim.lostData());
 
         status = status(naming(6), 3, 2);
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "it may still be cut off");
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
-        assertTrue(admission.claims().all().isEmpty());
+        assertTrue(admission.joinRequests().all().isEmpty());
         assertEquals(DisconnectReason.OTHER_DATA, answer(5, 2, 102), "the old data are the others now");
     }
 
@@ -167,10 +168,10 @@ class PeerAdmissionTest extends AdmissionFixture {
         status = status(Membership.NONE, 0, 0);
         assertFalse(late.maySend(vote), "an initial member of the group has its first entry");
         assertTrue(late.maySend(new Message.HeartbeatReply(-5, N1, N2, 5, 1, 0, 0)), "it can be brought up to date");
-        long lost = metadata.now().data() + 1;
+        long lost = metadata.current().directoryId() + 1;
         status = status(naming("n1", lost), 1, 1);
         assertFalse(late.maySend(vote));
-        status = status(naming("n1", metadata.now().data()), 2, 2);
+        status = status(naming("n1", metadata.current().directoryId()), 2, 2);
         assertTrue(late.maySend(vote));
     }
 
@@ -185,7 +186,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     void secondProcessWithTheSameNodeIdDoesNotReplaceTheFirst() {
         assertNull(answer(5, 1, 100));
         assertEquals(DisconnectReason.DUPLICATE_ID, answer(n2(6, 1, 101, Admission.NOTHING), true));
-        assertTrue(admission.claims().all().isEmpty());
+        assertTrue(admission.joinRequests().all().isEmpty());
     }
 
     /** Automatic repair uses this count to find out whether a majority runs. */
@@ -203,25 +204,26 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void peerThatReportsItsOwnDataLossIsQueuedToRejoinTheCluster() {
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 100, Admission.AGAIN), false));
-        assertEquals(1, admission.claims().all().size());
+        assertEquals(1, admission.joinRequests().all().size());
     }
 
     /** Guards against: the node counts neither as a member to readmit nor as a new one. */
     @Test
     void aRemovedAndWipedNodeMayJoinAgainAsANewMember() {
-        admission.asked(n2(6, 1, 100, Admission.VOTER_ANEW));
+        admission.onProbe(n2(6, 1, 100, Admission.VOTER_ANEW));
         assertEquals(
                 0,
-                admission.claims().all().size(),
+                admission.joinRequests().all().size(),
                 "a member is refused when it connects, and claims its place by that");
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.asked(n2(6, 1, 100, Admission.AGAIN));
-        assertEquals(0, admission.claims().all().size(), "it was removed, and still has what it had then");
-        admission.asked(n2(6, 1, 100, Admission.LEARNER_ANEW));
-        assertFalse(admission.claims().all().iterator().next().votes());
-        admission.asked(n2(6, 1, 100, Admission.VOTER_ANEW));
-        JoinRequests.Claim claim = admission.claims().all().iterator().next();
-        assertFalse(claim.lost());
+        admission.onProbe(n2(6, 1, 100, Admission.AGAIN));
+        assertEquals(0, admission.joinRequests().all().size(), "it was removed, and still has what it had then");
+        admission.onProbe(n2(6, 1, 100, Admission.LEARNER_ANEW));
+        assertFalse(admission.joinRequests().all().iterator().next().votes());
+        admission.onProbe(n2(6, 1, 100, Admission.VOTER_ANEW));
+        JoinRequests.JoinRequest claim =
+                admission.joinRequests().all().iterator().next();
+        assertFalse(claim.lostData());
         assertTrue(claim.votes());
     }
 
@@ -230,11 +232,14 @@ class PeerAdmissionTest extends AdmissionFixture {
     void aWipedNodeMayAskToJoinOneGroupWhileItIsStillAMemberOfAnother() {
         assertNull(answer(5, 1, 100));
         groups(THREE, Membership.ofVoters(N1));
-        admission.asked(n2(6, 1, 101, Admission.VOTER));
-        JoinRequests.Claim claim = admission.claims().all().iterator().next();
-        assertTrue(claim.lost() && claim.joins());
+        admission.onProbe(n2(6, 1, 101, Admission.VOTER));
+        JoinRequests.JoinRequest claim =
+                admission.joinRequests().all().iterator().next();
+        assertTrue(claim.lostData() && claim.joins());
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Admission.AGAIN), false));
-        assertFalse(admission.claims().all().iterator().next().joins(), "it was removed there, and keeps what it had");
+        assertFalse(
+                admission.joinRequests().all().iterator().next().joins(),
+                "it was removed there, and keeps what it had");
     }
 
     /** Guards against: a promoted node still withholds a vote that the majority needs. */
@@ -251,7 +256,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aVoterThatLostAcknowledgedEntriesIsRejectedEvenAfterARestart() {
         assertNull(answer(5, 1, 100));
-        admission.peerRegistry().distrust(N2);
+        admission.peerRegistry().markRolledBack(N2);
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 1, 100));
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 2, 101));
     }
@@ -259,17 +264,17 @@ class PeerAdmissionTest extends AdmissionFixture {
     /** Guards against: a member with an old configuration quarantines a readmitted node, and the quorum is lost. */
     @Test
     void nodeRestoredFromAnOldDiskCopyDoesNotVoteUntilItHasRejoinedTheCluster() {
-        long before = metadata.now().data();
-        admission.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
+        long before = metadata.current().directoryId();
+        admission.onDisconnect(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
         assertFalse(admission.identity().isQuarantined());
-        admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        admission.onDisconnect(DisconnectReason.OLD_DATA, "gone back in time", N2);
         assertTrue(admission.identity().isQuarantined());
         assertTrue(admission.identity().takeAnnouncement());
         assertFalse(admission.identity().takeAnnouncement());
-        long after = metadata.now().data();
+        long after = metadata.current().directoryId();
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
-        admission.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
-        assertEquals(after, metadata.now().data());
+        admission.onDisconnect(DisconnectReason.OLD_DATA, "said by another one", N2);
+        assertEquals(after, metadata.current().directoryId());
         assertEquals(Admission.AGAIN, admission.info(0, null).requestedAdmission());
 
         Membership named = THREE.with(List.of(new Change(
@@ -280,10 +285,12 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNull(admission.identity().rejectionReason());
         status = status(named, 3, 0);
         assertEquals(
-                3, admission.info(0, null).namedAt(), "a log that was just opened may not know that this is committed");
+                3,
+                admission.info(0, null).membershipVersion(),
+                "a log that was just opened may not know that this is committed");
         writeMetadata();
         assertEquals(
-                metadata.now(),
+                metadata.current(),
                 NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(0, false))
                         .metadata());
     }
@@ -292,64 +299,65 @@ class PeerAdmissionTest extends AdmissionFixture {
     void joinRequestIsKeptUntilItExpires() {
         Hello stranger = Objects.requireNonNull(n2(5, 1, 100, Admission.VOTER));
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.asked(stranger);
-        JoinRequests.Claim claim = admission.claims().all().iterator().next();
-        assertFalse(claim.lost());
+        admission.onProbe(stranger);
+        JoinRequests.JoinRequest claim =
+                admission.joinRequests().all().iterator().next();
+        assertFalse(claim.lostData());
         assertTrue(claim.votes());
         assertEquals("h2:2", claim.address());
-        admission.tick(claim.at() + 11_000_000_000L);
-        assertTrue(admission.claims().all().isEmpty());
+        admission.tick(claim.receivedAt() + 11_000_000_000L);
+        assertTrue(admission.joinRequests().all().isEmpty());
     }
 
     /** Guards against: an old join request undoes a removal shortly after the join. */
     @Test
     void joinRequestIsDroppedOnceACommittedConfigurationListsTheNode() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.asked(n2(5, 1, 100, Admission.VOTER));
+        admission.onProbe(n2(5, 1, 100, Admission.VOTER));
         admission.tick(1);
-        assertEquals(1, admission.claims().all().size());
+        assertEquals(1, admission.joinRequests().all().size());
         status = status(naming(5), 3, 2);
         admission.tick(1);
-        assertEquals(1, admission.claims().all().size(), "that is not committed");
+        assertEquals(1, admission.joinRequests().all().size(), "that is not committed");
         status = status(naming(5), 3, 3);
         admission.tick(1);
-        assertTrue(admission.claims().all().isEmpty());
+        assertTrue(admission.joinRequests().all().isEmpty());
     }
 
     /** A rejected directory also counts as a request, which must not undo a later removal. */
     @Test
     void removingAMemberDropsThatMembersPendingJoinRequest() {
         assertNull(answer(5, 1, 100));
-        admission.asked(n2(6, 1, 101, Admission.VOTER));
-        assertEquals(1, admission.claims().all().size());
-        admission.claims().left(THREE, Membership.ofVoters(N1, N2));
-        assertEquals(1, admission.claims().all().size(), "another member has left");
-        admission.claims().left(THREE, Membership.ofVoters(N1));
-        assertTrue(admission.claims().all().isEmpty());
+        admission.onProbe(n2(6, 1, 101, Admission.VOTER));
+        assertEquals(1, admission.joinRequests().all().size());
+        admission.joinRequests().dropRemovedMembers(THREE, Membership.ofVoters(N1, N2));
+        assertEquals(1, admission.joinRequests().all().size(), "another member has left");
+        admission.joinRequests().dropRemovedMembers(THREE, Membership.ofVoters(N1));
+        assertTrue(admission.joinRequests().all().isEmpty());
     }
 
     /** Guards against: a node that is unaware of its removal quarantines one that has just joined. */
     @Test
     void nodeIgnoresADataLossReportFromARemovedMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
         assertNull(admission.identity().rejectionReason());
-        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
         assertTrue(admission.identity().isQuarantined(), "who is not known by name is one of the configured addresses");
     }
 
     /** Guards against: a new voter accepts a removed node's rejection and never votes again. */
     @Test
     void nodeIgnoresADataLossReportFromAPeerListedOnlyInAnOutdatedConfiguration() {
-        Membership named = naming("n1", metadata.now().data());
+        Membership named = naming("n1", metadata.current().directoryId());
         Membership without =
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
         groups(without, naming("n1", 77));
-        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
         groups(without, THREE);
-        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(
                 admission.identity().isQuarantined(), "a founder votes with that member, though it is not named there");
     }
@@ -357,7 +365,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void initialVoterStopsVotingIfAPeerInAnyOfItsGroupsReportsTheVotersDataLoss() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
-        admission.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
     }
 
@@ -369,17 +377,17 @@ class PeerAdmissionTest extends AdmissionFixture {
         List<Status> both = List.of(status(without, 1, 1), status(THREE, 1, 1));
         LoggedMembership logs = new LoggedMembership(() -> both, () -> both, () -> both);
         assertTrue(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true)));
-        assertFalse(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true).settled()));
+        assertFalse(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true).afterJoining()));
     }
 
     /** A backup may be older than all members that are left. */
     @Test
     void nodeStopsVotingWhenToldItRunsOnAnOldDiskCopyEvenByANonMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        long before = metadata.now().data();
-        admission.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        long before = metadata.current().directoryId();
+        admission.onDisconnect(DisconnectReason.OLD_DATA, "gone back in time", N2);
         assertTrue(admission.identity().isQuarantined());
-        assertNotEquals(before, metadata.now().data());
+        assertNotEquals(before, metadata.current().directoryId());
     }
 
     /** Guards against: the log reverts to the old id before the node connects, in an endless cycle. */
@@ -387,9 +395,12 @@ class PeerAdmissionTest extends AdmissionFixture {
     void inMemoryNodeAcceptsAWipedPeerOnceTheLogShowsThatThePeerRejoined() {
         open(NodeMetadataFile.inMemory(NodeMetadata.fresh(1, false)));
         assertNull(answer(5, 0, 100));
-        assertEquals(5, admission.completed(N2, MemberInfo.of("n2").withData(4)).data(), "nobody else has taken it in");
+        assertEquals(
+                5,
+                admission.completed(N2, MemberInfo.of("n2").withData(4)).directoryId(),
+                "nobody else has taken it in");
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 0, 101));
-        assertEquals(6, admission.completed(N2, MemberInfo.of("n2").withData(6)).data());
+        assertEquals(6, admission.completed(N2, MemberInfo.of("n2").withData(6)).directoryId());
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 0, 101));
     }
@@ -402,7 +413,7 @@ class PeerAdmissionTest extends AdmissionFixture {
                 new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));
         assertNull(answer(5, 1, 100));
         status = status(votes, 3, 0);
-        assertEquals(2, admission.info(0, null).namedAt());
+        assertEquals(2, admission.info(0, null).membershipVersion());
         assertNull(answer(6, 1, 101));
     }
 }

@@ -121,7 +121,7 @@ class ForcedRecoveryCrashTest {
             NodeStorage storage = start(device);
             assertEquals(made.clusterId(), storage.cluster().toString());
             GROUPS.forEach(group -> assertTrue(isAlone(storage, group)));
-            assertTrue(storage.metadata().metadata().met().isEmpty());
+            assertTrue(storage.metadata().metadata().peers().isEmpty());
             storage.close();
         }
         assertNotEquals(0, refused);

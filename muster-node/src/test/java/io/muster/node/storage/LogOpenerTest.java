@@ -131,7 +131,7 @@ class LogOpenerTest {
     @Test
     void singleVoterRefusesToStartFromASnapshotWithoutItsLog() throws IOException {
         NodeStorage before = open(new CustomLog(new MemoryLog()));
-        before.metadata().write(before.metadata().metadata().withPeer(7, new NodeMetadata.Met(1, 2, 3)));
+        before.metadata().write(before.metadata().metadata().withPeer(7, new NodeMetadata.PeerIdentity(1, 2, 3)));
         Payload members = before.restored(1).configs().get(0).payload();
         try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
             snapshot.write(5);

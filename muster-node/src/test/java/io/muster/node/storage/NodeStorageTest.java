@@ -95,7 +95,7 @@ class NodeStorageTest {
         NodeStorage again = NodeStorage.open(config, joins, List.of(1, 2, 3), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(0, again.restored(2).terms().lastIndex());
         assertEquals(0, again.restored(3).terms().lastIndex(), "these may be the members of long ago");
-        long data = again.metadata().metadata().data();
+        long data = again.metadata().metadata().directoryId();
         Payload named = Membership.decode(members)
                 .with(List.of(new Membership.Change(
                         NodeKey.of("n1"),

@@ -53,7 +53,7 @@ class OldDirectoriesTest {
     private static final byte[] STATE = content(7, 3_000);
     private static final int CHUNK = 1_000;
     private static final NodeMetadata METADATA =
-            new NodeMetadata(77, 2, false, false, Map.of(43L, new NodeMetadata.Met(5, 6, 7)));
+            new NodeMetadata(77, 2, false, false, Map.of(43L, new NodeMetadata.PeerIdentity(5, 6, 7)));
 
     private static byte[] content(long seed, int bytes) {
         byte[] content = new byte[bytes];

@@ -67,10 +67,10 @@ class CommandCompatibilityTest {
     void commandIsNotBlockedByRemovedMembersOrByMembersWhoseSupportIsUnknown() {
         PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
-        assertEquals("n3", all.whoLacks(2, key -> "n" + key));
-        assertNull(all.whoLacks(2, key -> null));
+        assertEquals("n3", all.memberLacking(2, key -> "n" + key));
+        assertNull(all.memberLacking(2, key -> null));
         node.meets(3, false);
-        assertNull(all.whoLacks(2, key -> "n" + key));
+        assertNull(all.memberLacking(2, key -> "n" + key));
     }
 
     /** A peer with too many commands lists none, and may have some that this leader lacks. */
@@ -101,7 +101,7 @@ class CommandCompatibilityTest {
     void firstBulkWriteIsRefusedUnlessEveryMemberIsKnownToSupportBulkWrites() {
         members = Membership.ofVoters(1, 2);
         assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("has not met"));
-        node.peerAdmission().peerRegistry().note(2, HandshakeInfo.NONE);
+        node.peerAdmission().peerRegistry().onHandshake(2, HandshakeInfo.NONE);
         assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("does not know bulk writes"));
         assertEquals(
                 Outcome.DEFINITE, versions.refusalToForward(2, ID, bulk(1, 1)).outcome());

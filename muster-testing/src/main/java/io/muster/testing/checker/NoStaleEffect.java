@@ -81,7 +81,7 @@ final class NoStaleEffect extends Checker {
     }
 
     /** Returns whether the input of the current step is a message from an earlier term than the replica's. */
-    private static boolean late(NodeView node, Status before) {
+    private static boolean isFromEarlierTerm(NodeView node, Status before) {
         return node.given() instanceof Input.Received(Message message)
                 && message.term() < before.term()
                 && !(message instanceof Message.Vote)
@@ -90,7 +90,7 @@ final class NoStaleEffect extends Checker {
 
     @Override
     public void writing(NodeView node, Write write) {
-        if (late(node, node.status())) {
+        if (isFromEarlierTerm(node, node.status())) {
             throw new InvariantViolation(
                     id(), node.name() + " issues " + write + " in response to the stale " + node.given());
         }
@@ -99,7 +99,7 @@ final class NoStaleEffect extends Checker {
     @Override
     @Only(Message.class)
     public void stepped(NodeView node) {
-        if (late(node, node.before()) && !same(node.before(), node.status())) {
+        if (isFromEarlierTerm(node, node.before()) && !same(node.before(), node.status())) {
             throw new InvariantViolation(
                     id(),
                     node.name() + " went from " + node.before() + " to " + node.status() + " in response to the stale "

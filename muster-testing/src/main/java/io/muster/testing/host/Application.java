@@ -31,7 +31,7 @@ final class Application {
     static Application boot(Machine machine, Beans beans, Map<String, String> keys) {
         ClassLoader common = Thread.currentThread().getContextClassLoader();
         ClassLoader loader = new ApplicationLoader(common);
-        Settings settings = Settings.of(loader, common, keys, beans::configures);
+        Settings settings = Settings.of(loader, common, keys, beans::isPassedToNode);
         try {
             SeContainer container = within(
                     loader,

@@ -73,7 +73,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
      * Authentication and TLS properties are excluded, because simulated nodes have no sockets. Properties of beans that
      * the test does not deploy are also excluded, because a node rejects settings for unknown beans.
      */
-    boolean configures(String key) {
+    boolean isPassedToNode(String key) {
         // Simulated nodes have no sockets, and the credential files of production need not exist here.
         if (key.matches("(%[^.]+\\.)?muster\\.(auth|tls)\\..*")) {
             return false;

@@ -66,7 +66,7 @@ public final class Link {
     public void pass() {
         List<Pump> torn = new ArrayList<>();
         change(old -> {
-            pumps.stream().filter(Pump::torn).forEach(torn::add);
+            pumps.stream().filter(Pump::hasGap).forEach(torn::add);
             cutIn = -1;
             return Shape.PASS;
         });

@@ -74,7 +74,7 @@ final class Pump {
      * Returns whether an injected fault has discarded bytes, leaving a gap in the TCP stream to the receiver. The
      * caller must hold the lock of the {@link Link}.
      */
-    boolean torn() {
+    boolean hasGap() {
         return torn;
     }
 

@@ -210,7 +210,7 @@ public enum Failpoint {
     }
 
     /** Returns whether the file holds a snapshot that is still being downloaded from another node. */
-    private static boolean install(String file) {
+    private static boolean isSnapshotDownload(String file) {
         return file.endsWith(".part");
     }
 
@@ -227,7 +227,7 @@ public enum Failpoint {
 
     static Failpoint renaming(String from, String to) {
         if (snapshot(to)) {
-            return install(from) ? RENAME_INSTALL : RENAME_SNAPSHOT;
+            return isSnapshotDownload(from) ? RENAME_INSTALL : RENAME_SNAPSHOT;
         }
         if (ofNode(to)) {
             return either(to, RENAME_IDENTITY, RENAME_DIARY);
@@ -248,7 +248,7 @@ public enum Failpoint {
 
     static Failpoint writing(String file) {
         if (snapshot(file)) {
-            return install(file) ? WRITE_INSTALL : WRITE_SNAPSHOT;
+            return isSnapshotDownload(file) ? WRITE_INSTALL : WRITE_SNAPSHOT;
         }
         if (ofNode(file)) {
             return either(file, WRITE_IDENTITY, WRITE_DIARY);
@@ -257,7 +257,7 @@ public enum Failpoint {
     }
 
     /** Returns whether the bytes about to be written are the footer that ends a log segment file. */
-    static boolean footer(ByteBuffer bytes) {
+    static boolean isFooter(ByteBuffer bytes) {
         return bytes.remaining() >= Integer.BYTES && bytes.getInt(bytes.position()) == FOOTER;
     }
 
@@ -268,7 +268,7 @@ public enum Failpoint {
 
     static Failpoint forcing(String file) {
         if (snapshot(file)) {
-            return install(file) ? FORCE_INSTALL : FORCE_SNAPSHOT;
+            return isSnapshotDownload(file) ? FORCE_INSTALL : FORCE_SNAPSHOT;
         }
         if (ofNode(file)) {
             return either(file, FORCE_IDENTITY, FORCE_DIARY);

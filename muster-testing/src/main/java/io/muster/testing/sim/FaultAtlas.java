@@ -49,7 +49,7 @@ public final class FaultAtlas {
         if (misses(nodes)
                 || destroyed.size() == most
                 || isDestroyed(node)
-                || !nodes.stream().allMatch(other -> other.data().names(node))) {
+                || !nodes.stream().allMatch(other -> other.data().canDetectWipe(node))) {
             return false;
         }
         lost.add(node.index());

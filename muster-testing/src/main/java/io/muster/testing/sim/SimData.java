@@ -42,7 +42,7 @@ public final class SimData {
      * wipe changes. This node must have the member's directory id in the committed, durable configuration of every Raft
      * group.
      */
-    boolean names(SimNode member) {
+    boolean canDetectWipe(SimNode member) {
         return all().allMatch(replica -> {
             Status status = replica.status();
             Membership.Member found = status.membership().member(member.key());

@@ -346,7 +346,7 @@ public final class SimDisk implements LogDevice {
 
         @Override
         public void write(long position, ByteBuffer... buffers) {
-            boolean footer = writing == Failpoint.WRITE_BATCH && Failpoint.footer(buffers[0]);
+            boolean footer = writing == Failpoint.WRITE_BATCH && Failpoint.isFooter(buffers[0]);
             operation(footer ? Failpoint.WRITE_FOOTER : writing);
             DiskFaults.WriteFailure failure = faults.takeWrite();
             if (failure == null && full && position + total(buffers) > file.size()) {

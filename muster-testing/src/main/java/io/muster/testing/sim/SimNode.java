@@ -75,7 +75,7 @@ public final class SimNode {
 
     /** Returns whether the node's event loop is running. */
     public boolean running() {
-        return run != null && !run.over();
+        return run != null && !run.hasTerminated();
     }
 
     /** Returns whether the node is paused. */

@@ -340,7 +340,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     /** Returns whether the node's event loop was started in this simulated process and has since terminated. */
-    boolean over() {
+    boolean hasTerminated() {
         return loop != null && !loop.alive();
     }
 

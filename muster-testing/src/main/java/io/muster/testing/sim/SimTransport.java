@@ -75,7 +75,7 @@ final class SimTransport implements Transport {
         HandshakePolicy.Refusal refusal = config.policy().admit(theirs, false);
         if (refusal != null) {
             node.count("handshakes refused: " + refusal.reason());
-            other.config.policy().dismissed(refusal.reason(), refusal.text(), node.key());
+            other.config.policy().onDisconnect(refusal.reason(), refusal.text(), node.key());
         }
         return refusal == null;
     }
@@ -123,7 +123,7 @@ final class SimTransport implements Transport {
             }
             asked.remove(address);
             Hello ours = hello(Hello.PROBE, 0, null);
-            there.node.enter(there.run, () -> there.config.policy().asked(ours));
+            there.node.enter(there.run, () -> there.config.policy().onProbe(ours));
             events.addLast(new Event.Identity(address, there.hello(Hello.PROBE, 0, ours)));
             node.enter(run, run::loopTurn);
         });

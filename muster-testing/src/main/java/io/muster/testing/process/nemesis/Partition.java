@@ -56,7 +56,8 @@ public record Partition(Form form) implements Nemesis {
         List<Link.Counts> before = cut.stream().map(Link::counts).toList();
         cut.forEach(scene.random().nextBoolean() ? Link::hold : Link::vanish);
         try {
-            Await.until("the cut links " + cut + " have blocked traffic", TIMEOUT, () -> caught(cut, before));
+            Await.until(
+                    "the cut links " + cut + " have blocked traffic", TIMEOUT, () -> hasBlockedTraffic(cut, before));
             Target.awaitProgressWithout(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
             if (form == Form.ISOLATE_LEADER || form == Form.ISOLATE_FOLLOWER) {
                 Await.until(alone.id() + " reports that it is not ready", TIMEOUT, alone::reportsNotReady);
@@ -108,7 +109,7 @@ public record Partition(Form form) implements Nemesis {
      * holds the earlier byte counters of the links in {@code cut}. Blocked bytes in one direction per pair are enough,
      * because a blocked request causes no reply in the other direction.
      */
-    private static boolean caught(List<Link> cut, List<Link.Counts> before) {
+    private static boolean hasBlockedTraffic(List<Link> cut, List<Link.Counts> before) {
         for (int i = 0; i < cut.size(); i++) {
             boolean caught = false;
             for (int j = 0; j < cut.size(); j++) {
