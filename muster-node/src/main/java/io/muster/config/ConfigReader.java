@@ -170,7 +170,7 @@ public final class ConfigReader {
 
     /**
      * Returns the configured node id, or else the id stored in {@code directory}, or else the host name. The stored id
-     * comes first because a laptop's host name changes with its network.
+     * is preferred to the host name because a laptop's host name changes with its network.
      */
     private String nodeId(MusterConfig.Peers peers, @Nullable Path directory) {
         String raw = values.raw(ClusterKeys.NODE_ID);

@@ -32,8 +32,8 @@ public interface ScreeningSubscriber extends Subscriber {
     Verdict screen(Object notice);
 
     /**
-     * {@return whether a caller is waiting for a notification from the group's state machine} If none is, a follower
-     * may delay applying committed entries until its next timer tick.
+     * {@return whether this subscriber is waiting for an object that a command will publish} If no subscriber is, a
+     * follower may delay applying committed entries until its next timer tick.
      */
     default boolean isWaiting() {
         return false;

@@ -203,7 +203,7 @@ class DialTest {
 
     /** A joining node probes until it is a member, so an unchanged list must cause another probe. */
     @Test
-    void settingThePeerListAgainRepeatsTheNodeIdQueryToAPeerListedOnlyByAddress() {
+    void aPeerWithAnUnknownIdIsProbedEachTimeThePeerListIsSet() {
         Member n1 = transports.start("n1");
         Member n2 = transports.start("n2");
         List<PeerAddress> bare = List.of(PeerAddress.unnamed("127.0.0.1", n2.transport.port()));

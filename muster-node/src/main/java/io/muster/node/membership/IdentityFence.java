@@ -99,8 +99,8 @@ public final class IdentityFence {
 
     /**
      * Returns whether this node may send a Raft message. Only vote requests and vote replies are ever withheld. They
-     * are withheld if this node's data directory was replaced, or if the node belongs to a cluster that its peers have
-     * abandoned.
+     * are withheld while this node may have lost data. They are also withheld while peers report that an operator has
+     * replaced this cluster through a forced recovery.
      */
     public boolean maySend(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;

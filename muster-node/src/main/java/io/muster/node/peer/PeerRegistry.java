@@ -131,8 +131,10 @@ public final class PeerRegistry {
     }
 
     /**
-     * Saves to disk the new data directory id of each peer that has rejoined after a data loss, once the local log
-     * confirms that id. Also drops expired join requests.
+     * Stores the pending identities of peers on disk, and drops expired join requests.
+     *
+     * <p>A peer that lost its disk rejoins with a new data directory id. That id is pending, and kept only in memory,
+     * until a committed configuration in this node's log lists it.
      */
     void tick(long now, LoggedMembership logs) {
         if (anyAhead) {

@@ -199,7 +199,7 @@ public final class ReplicaFloors {
      * Deletes a group's log entries but keeps this node's term and vote, which are first saved in {@code
      * placement.state}. The caller must sync the log afterwards. Repeating the call is safe.
      *
-     * @param without a committed entry as of which this node is not a member of the group
+     * @param without a committed log position at which the group's configuration does not include this node
      * @return false if the disk has no space for {@code placement.state}, in which case the log is unchanged
      */
     public boolean drop(LogStore log, int group, EntryId without) {

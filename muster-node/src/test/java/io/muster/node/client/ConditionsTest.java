@@ -70,7 +70,7 @@ class ConditionsTest extends WithCluster {
     }
 
     @Test
-    void waitsForAMemberCountCompleteWhenACrashOrRestartChangesTheCount() throws Exception {
+    void waitingForAMemberCountEndsWhenACrashOrRestartChangesTheCount() throws Exception {
         Cluster.Member first = cluster.start(0);
         Conditions.Count voters = when(first).members(Member::voter);
         CompletableFuture<List<Member>> all = voters.atLeast(3);

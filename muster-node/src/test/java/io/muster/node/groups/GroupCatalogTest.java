@@ -151,7 +151,7 @@ class GroupCatalogTest {
 
     /** Node 1 was the leader before node 2, and appended a configuration that no other node received. */
     @Test
-    void groupDeletionPicksTheLatestMembershipByTermRatherThanByLogIndex() {
+    void deletingAGroupWaitsForAMajorityOfTheConfigurationWithTheHighestTerm() {
         int id = create("a").id();
         members = Membership.ofVoters(2, 3, 5, 6, 7);
         order(new Delete(NAME, id));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LocalIdentityTest extends AdmissionFixture {
     /** Quarantine would withhold the vote that an interrupted promotion needs, and no leader could lift it. */
     @Test
-    void restartedLearnerIgnoresAnOutdatedPeersClaimThatTheLearnerLostItsData() {
+    void learnerIgnoresADataLossReportIfItsLogListsItsCurrentDataDirectory() {
         status = status(naming("n1", 1), 110, 0);
         admission.onDisconnect(DisconnectReason.OTHER_DATA, "stale", N2);
         assertEquals(LocalIdentity.State.TRUSTED, admission.identity().state());

@@ -371,7 +371,7 @@ class SimDiskTest {
 
     /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
-    void erasingAnOldSegmentsFooterDoesNotExposeTheNewestWriteToInjectedCorruption() {
+    void injectedCorruptionSparesTheLastAppendEvenAfterAnOlderSegmentIsModified() {
         durable(SEGMENT);
         durable(OTHER);
         LogDevice.File newest = disk.open(OTHER);
