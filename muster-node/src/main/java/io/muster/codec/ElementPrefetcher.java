@@ -17,7 +17,8 @@ final class ElementPrefetcher {
     private int begun;
 
     /**
-     * Creates a prefetcher that loads one collection's elements into the CPU cache before they are encoded.
+     * Creates a prefetcher that loads one collection's elements into the CPU cache before they are encoded. It can also
+     * sort the encoded elements, so that the bytes do not depend on iteration order.
      *
      * @param places the number of objects to prefetch; a map has two for each entry
      * @param sorted the number of elements or entries that {@link #sort} orders, or 0 to keep their order

@@ -214,7 +214,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             }
             refreshed = true;
             // A node keeps asking to join until it is a member of all groups.
-            boolean joins = parts != null && peerAdmission.isJoining();
+            boolean joins = parts != null && peerAdmission.awaitsAdmission();
             boolean asks =
                     joins || (parts != null && parts.knownMembers().members().isEmpty());
             if (joins) {
@@ -277,7 +277,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     }
 
     @Override
-    public boolean mayCount(long peer) {
+    public boolean mayProcessMessages(long peer) {
         return peerAdmission.peerRegistry().mayProcessMessages(peer);
     }
 

@@ -47,7 +47,7 @@ public interface HandshakePolicy {
      *
      * @param peer the hash of the peer's node id, or 0 if it is unknown
      */
-    default void onDisconnect(DisconnectReason reason, String text, long peer) {}
+    default void onGoodbye(DisconnectReason reason, String text, long peer) {}
 
     /**
      * Called when either side rejects an outbound connection for a persistent reason, such as a misconfiguration. The

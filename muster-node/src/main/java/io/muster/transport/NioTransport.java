@@ -411,7 +411,7 @@ public final class NioTransport implements Transport {
                 long key = peer != null
                         ? peer.key()
                         : dial == null ? 0 : dial.address().key();
-                table.config.policy().onDisconnect(reason, text.substring(LinkLog.PEER_REASON_PREFIX.length()), key);
+                table.config.policy().onGoodbye(reason, text.substring(LinkLog.PEER_REASON_PREFIX.length()), key);
             }
             if (peer != null && lane != null && peer.link(lane) == link) {
                 peer.link(lane, null);

@@ -12,8 +12,8 @@ import java.util.Set;
  * @param address its advertised {@code host:port}, or empty if not reported
  * @param leaderRank its rank as a leader: 0 never, 1 only if no other node leads, and from 2 increasing priority
  * @param requestedAdmission the role that it requests
- * @param membershipVersion the sum over all groups of the indexes of the committed configurations in its log that name
- *     this directory; 0 if none does
+ * @param membershipVersion the sum over the static groups of the indexes of the committed configurations in its log
+ *     that name this directory; 0 if none does
  * @param knowsPeer in a response: whether the sender knows the requester as a member
  * @param members in a response: member addresses, leaders first, as many as fit
  * @param voters in a response: the number of voters if the sender is one, otherwise 0; for a node without a cluster,

@@ -246,7 +246,7 @@ final class BackupTest {
     }
 
     @Test
-    void restoreWarnsOfUnusedGroupsInTheBackupAndCreatesMissingGroups() {
+    void restoreWarnsOfGroupsNoLongerDeclaredAndCreatesNewlyDeclaredGroups() {
         MusterNode source = start(alone("source").group("former", new Bank()));
         source.administration().createGroup("tenant", "bank", TIMEOUT);
         transfer(source, "default", 1);

@@ -183,7 +183,7 @@ class LateThreadsTest extends WithCluster {
     }
 
     @Test
-    void discardingADeletedGroupsSessionTokenKeepsANewOneStoredConcurrently() {
+    void discardingADeletedGroupsSessionTokenDoesNotLoseTheTokenOfAConcurrentWrite() {
         RunningNode node = startWithKinds(NodeEnvironment.REAL);
         ClientSession session = ClientSession.begin();
         write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));

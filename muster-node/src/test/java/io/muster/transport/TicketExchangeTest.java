@@ -91,7 +91,7 @@ class TicketExchangeTest {
             }
 
             @Override
-            public void onDisconnect(DisconnectReason reason, String text, long peer) {
+            public void onGoodbye(DisconnectReason reason, String text, long peer) {
                 heardByPolicy.add(id);
             }
         };

@@ -196,7 +196,8 @@ public final class Samples {
         return all;
     }
 
-    private static byte[] hello(long yourData, List<String> labels, List<Long> incarnations, Set<Integer> commands) {
+    private static byte[] hello(
+            long peerDirectoryId, List<String> labels, List<Long> incarnations, Set<Integer> commands) {
         HandshakeInfo.Admission none = HandshakeInfo.Admission.NOTHING;
         return hello(
                 FrameKind.HELLO,
@@ -211,7 +212,7 @@ public final class Samples {
                         List.of(),
                         0,
                         false,
-                        yourData,
+                        peerDirectoryId,
                         labels,
                         incarnations,
                         commands,

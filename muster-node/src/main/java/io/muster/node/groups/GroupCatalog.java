@@ -200,7 +200,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         for (Membership.Member each : Membership.decode(members).members()) {
             MemberInfo known = MemberInfo.of(each);
             long shown = known.directoryId() == 0 ? data.getOrDefault(each.key(), 0L) : known.directoryId();
-            Payload about = known.withData(shown).encode();
+            Payload about = known.withDirectoryId(shown).encode();
             all.add(new Membership.Member(each.key(), each.standing(), each.outgoing(), about));
         }
         return Membership.of(all).encode().toArray();

@@ -81,7 +81,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
          * Returns whether the event loop may process messages from a peer. Messages from a new peer must wait until
          * this node has stored the peer's identity on disk.
          */
-        boolean mayCount(long peer);
+        boolean mayProcessMessages(long peer);
 
         /**
          * Called when a probe, which is a short connection for one handshake, has found out which node listens at an
@@ -223,7 +223,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         }
         for (int i = 0; i < arrived.size(); i++) {
             Arrival arrival = arrived.get(i);
-            if (supervisor.mayCount(arrival.peer())) {
+            if (supervisor.mayProcessMessages(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.RaftMessage)) {
                 // Messages may be dropped at the limit, but connection events must be kept.

@@ -72,7 +72,7 @@ final class Autopilot {
         List<Membership.Change> due = new ArrayList<>();
         addPromotionsAndAddresses(seen, due);
         again(seen.membership(), now, due);
-        claims(seen.membership(), due);
+        admitJoiningNodes(seen.membership(), due);
         List<Membership.Change> all = completed(seen.membership(), due);
         if (due.isEmpty() && !all.isEmpty() && !isWorthAnEntry(seen.membership(), all, now)) {
             return List.of();
@@ -141,7 +141,7 @@ final class Autopilot {
                 continue;
             }
             boolean asks = node.peerAdmission().joinRequests().all().stream()
-                    .anyMatch(claim -> NodeKey.of(claim.id()) == member.key());
+                    .anyMatch(request -> NodeKey.of(request.id()) == member.key());
             // A connection of the previous incarnation may linger after its machine has crashed.
             HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
             boolean former = last != null && last.directoryId() != shown;
@@ -152,7 +152,7 @@ final class Autopilot {
                 pending = true;
             } else if (alive) {
                 boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
-                again(member, logged.withData(shown).witness(witness), due);
+                again(member, logged.withDirectoryId(shown).witness(witness), due);
             } else {
                 // Does not promote a member whose directory may be lost.
                 due.removeIf(change -> change.key() == member.key());
@@ -174,19 +174,19 @@ final class Autopilot {
      * Adds to {@code due} a membership change for each pending join request. A new node is added as a learner. An
      * existing member that has lost its data becomes a learner, and the id of its new data directory is recorded.
      */
-    private void claims(Membership group, List<Membership.Change> due) {
-        for (JoinRequests.JoinRequest claim :
+    private void admitJoiningNodes(Membership group, List<Membership.Change> due) {
+        for (JoinRequests.JoinRequest request :
                 node.peerAdmission().joinRequests().all()) {
-            long key = NodeKey.of(claim.id());
+            long key = NodeKey.of(request.id());
             Membership.Member member = group.member(key);
-            if (member == null && claim.joins() && !keepsMembers) {
+            if (member == null && request.joins() && !keepsMembers) {
                 MemberInfo next = new MemberInfo(
-                        claim.id(), claim.address(), claim.directoryId(), claim.votes(), claim.witness());
+                        request.id(), request.address(), request.directoryId(), request.votes(), request.witness());
                 due.add(new Membership.Change(key, Standing.LEARNER, next.encode()));
-            } else if (member != null && claim.lostData()) {
+            } else if (member != null && request.lostData()) {
                 MemberInfo logged = MemberInfo.of(member);
-                if (logged.directoryId() != claim.directoryId()) {
-                    again(member, logged.withData(claim.directoryId()).witness(claim.witness()), due);
+                if (logged.directoryId() != request.directoryId()) {
+                    again(member, logged.withDirectoryId(request.directoryId()).witness(request.witness()), due);
                 }
             }
         }

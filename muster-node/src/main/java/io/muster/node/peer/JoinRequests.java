@@ -42,7 +42,7 @@ public final class JoinRequests {
      * Stores the request to join the cluster that a peer's handshake contains, unless too many requests are pending.
      * {@code lostData} is true if the peer is a member that has lost its data.
      */
-    void put(Hello theirs, boolean lost, long now) {
+    void put(Hello theirs, boolean lostData, long now) {
         HandshakeInfo handshake = theirs.info();
         if (requests.size() < MAX || requests.containsKey(theirs.key())) {
             JoinRequest request = new JoinRequest(
@@ -51,7 +51,7 @@ public final class JoinRequests {
                     handshake.directoryId(),
                     handshake.requestedAdmission().joins(),
                     handshake.requestedAdmission().votes(),
-                    lost,
+                    lostData,
                     now,
                     handshake.witness());
             requests.put(theirs.key(), request);

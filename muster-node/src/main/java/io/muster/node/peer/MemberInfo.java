@@ -90,7 +90,7 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
         return new MemberInfo(id, newAddress, directoryId, awaitsPromotion, witness);
     }
 
-    public MemberInfo withData(long newData) {
+    public MemberInfo withDirectoryId(long newData) {
         return new MemberInfo(id, address, newData, awaitsPromotion, witness);
     }
 
@@ -147,7 +147,7 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
                     found = new MemberInfo(
                             in.string(), found.address, found.directoryId, found.awaitsPromotion, found.witness);
                 case "at" -> found = found.at(in.string());
-                case "data" -> found = found.withData(in.integer());
+                case "data" -> found = found.withDirectoryId(in.integer());
                 case "rises" -> found = found.withPromotion(in.bool());
                 case "witness" -> found = found.witness(in.bool());
                 default -> in.skip();

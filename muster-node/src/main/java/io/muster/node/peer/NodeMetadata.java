@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param witness whether a witness has made this directory, so that there is no state in it
  * @param fullyJoined whether all static groups recorded this directory at some start, so that the node is an initial
  *     member of static groups added later
- * @param membershipVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
+ * @param readmissionVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
  *     restart the log may not show them as committed
  * @param incarnations the ids of the latest incarnations, newest first
  */
@@ -35,7 +35,7 @@ public record NodeMetadata(
         Map<Long, PeerIdentity> peers,
         boolean witness,
         boolean fullyJoined,
-        long membershipVersion,
+        long readmissionVersion,
         List<Long> incarnations) {
     /**
      * The maximum number of peers whose data directory ids the metadata stores. It exceeds the maximum cluster size.
@@ -113,7 +113,7 @@ public record NodeMetadata(
                 .limit(INCARNATIONS_MAX)
                 .toList();
         return new NodeMetadata(
-                directoryId, starts + 1, quarantined, joins, peers, witness, fullyJoined, membershipVersion, next);
+                directoryId, starts + 1, quarantined, joins, peers, witness, fullyJoined, readmissionVersion, next);
     }
 
     /**
@@ -174,7 +174,7 @@ public record NodeMetadata(
      */
     public NodeMetadata afterJoining() {
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, peers, witness, true, membershipVersion, incarnations);
+                directoryId, starts, quarantined, joins, peers, witness, true, readmissionVersion, incarnations);
     }
 
     /**
@@ -202,7 +202,7 @@ public record NodeMetadata(
      */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(
-                directoryId, starts, true, true, peers, witness, false, membershipVersion, incarnations);
+                directoryId, starts, true, true, peers, witness, false, readmissionVersion, incarnations);
     }
 
     /**
@@ -223,7 +223,7 @@ public record NodeMetadata(
                 peers,
                 asWitness,
                 fullyJoined,
-                membershipVersion,
+                readmissionVersion,
                 incarnations);
     }
 
@@ -231,13 +231,13 @@ public record NodeMetadata(
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.put(key, peer);
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, next, witness, fullyJoined, membershipVersion, incarnations);
+                directoryId, starts, quarantined, joins, next, witness, fullyJoined, readmissionVersion, incarnations);
     }
 
     NodeMetadata withoutPeer(long key) {
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.remove(key);
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, next, witness, fullyJoined, membershipVersion, incarnations);
+                directoryId, starts, quarantined, joins, next, witness, fullyJoined, readmissionVersion, incarnations);
     }
 }

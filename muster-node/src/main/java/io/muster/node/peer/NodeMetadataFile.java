@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
- * 8  4 crc32c of 12..8191  24 8 data                  40 4 flags: 1 quarantined, 2 joins,
- *                                                                        4 witness, 8 resident
- * 12 4 version = 1         48 count times: key u64 | data u64 | starts u64 | incarnation u64
+ * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
+ *                                                                        4 witness, 8 fully joined
+ * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
  *                          7928 32 times: incarnation u64 of one of the last starts
- *                          8184 8 named at
+ *                          8184 8 readmission version
  * </pre>
  */
 public final class NodeMetadataFile {
@@ -35,12 +35,12 @@ public final class NodeMetadataFile {
     private static final long MAGIC = 0x4D55535445524449L;
     private static final int CRC_FROM = 12;
     private static final int HEAD = 48;
-    private static final int NAMED = SLOT - 8;
-    private static final int INCARNATIONS = NAMED - 8 * NodeMetadata.INCARNATIONS_MAX;
+    private static final int READMISSION_VERSION = SLOT - 8;
+    private static final int INCARNATIONS = READMISSION_VERSION - 8 * NodeMetadata.INCARNATIONS_MAX;
     private static final int QUARANTINED = 1;
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
-    private static final int RESIDENT = 8;
+    private static final int FULLY_JOINED = 8;
 
     private final @Nullable LogDevice device;
     private long version;
@@ -143,8 +143,8 @@ public final class NodeMetadataFile {
                 (flags & JOINS) != 0,
                 met,
                 (flags & WITNESS) != 0,
-                (flags & RESIDENT) != 0,
-                bytes.getLong(at + NAMED),
+                (flags & FULLY_JOINED) != 0,
+                bytes.getLong(at + READMISSION_VERSION),
                 incarnations);
     }
 
@@ -157,8 +157,8 @@ public final class NodeMetadataFile {
                 (metadata.quarantined() ? QUARANTINED : 0)
                         | (metadata.joins() ? JOINS : 0)
                         | (metadata.witness() ? WITNESS : 0)
-                        | (metadata.fullyJoined() ? RESIDENT : 0));
-        slot.putInt(44, metadata.peers().size()).putLong(NAMED, metadata.membershipVersion());
+                        | (metadata.fullyJoined() ? FULLY_JOINED : 0));
+        slot.putInt(44, metadata.peers().size()).putLong(READMISSION_VERSION, metadata.readmissionVersion());
         slot.position(HEAD);
         metadata.peers().forEach((key, peer) -> slot.putLong(key)
                 .putLong(peer.directoryId())

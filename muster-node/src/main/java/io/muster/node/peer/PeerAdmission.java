@@ -91,7 +91,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 config.leadership().eagerness(),
                 requestedAdmission(own),
                 Math.max(
-                        own.membershipVersion(),
+                        own.readmissionVersion(),
                         logs.confirmsDirectory(self, own.directoryId()) ? logs.membershipVersion(self) : 0),
                 theirs != null && logs.member(theirs.key()) != null,
                 isProbeReply ? limitToHandshakeSize(addresses.get()) : List.of(),
@@ -133,7 +133,7 @@ public final class PeerAdmission implements HandshakePolicy {
      * Returns whether this node is still waiting to be added to at least one group. Each group's leader adds the node
      * separately, so the node keeps sending join requests while this method returns true.
      */
-    public boolean isJoining() {
+    public boolean awaitsAdmission() {
         HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.current());
         return requestedAdmission == HandshakeInfo.Admission.VOTER
                 || requestedAdmission == HandshakeInfo.Admission.LEARNER;
@@ -221,7 +221,7 @@ public final class PeerAdmission implements HandshakePolicy {
 
     /** Returns whether this node has ever rejoined the cluster after losing its data. */
     public boolean wasQuarantined() {
-        return metadata.current().membershipVersion() > 0;
+        return metadata.current().readmissionVersion() > 0;
     }
 
     /**
@@ -267,7 +267,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     @Override
-    public void onDisconnect(DisconnectReason reason, String text, long peer) {
+    public void onGoodbye(DisconnectReason reason, String text, long peer) {
         switch (reason) {
             case GIVEN_UP -> identity.onClusterGivenUp(text);
             case OTHER_DATA -> identity.onOtherDirectory(text, peer, logs);
@@ -298,8 +298,7 @@ public final class PeerAdmission implements HandshakePolicy {
         String remedy = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
         if (metadata.current().isDataLossProven(theirs.info(), now - startedAt < JoinRequests.TTL_NANOS)) {
-            onDisconnect(
-                    DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
+            onGoodbye(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // The peer could also be a misconfigured node of another cluster, so this is only a warning.
             warnedAt = now;

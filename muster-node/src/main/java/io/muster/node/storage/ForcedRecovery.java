@@ -207,7 +207,7 @@ public final class ForcedRecovery {
      * {@code data}.
      */
     static Payload alone(LogOwner owner, long data) {
-        Payload about = MemberInfo.of(owner.nodeId()).withData(data).encode();
+        Payload about = MemberInfo.of(owner.nodeId()).withDirectoryId(data).encode();
         return Membership.of(List.of(new Membership.Member(owner.nodeKey(), Membership.Standing.VOTER, false, about)))
                 .encode();
     }

@@ -41,7 +41,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
      * {@code data}. Only groups that are replicated on every member count. Returns false if the log holds no such
      * group.
      */
-    boolean confirmDirectory(long key, long data) {
+    boolean confirmsDirectory(long key, long data) {
         Set<Integer> known = log.groups();
         return common().anyMatch(known::contains)
                 && common().filter(known::contains).allMatch(group -> {

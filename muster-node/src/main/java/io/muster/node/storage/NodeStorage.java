@@ -327,7 +327,7 @@ public record NodeStorage(
                     .map(data -> NodeMetadata.fresh(data, false))
                     .orElse(found);
         }
-        return metadata.isJoining() && first.confirmDirectory(self, metadata.directoryId())
+        return metadata.isJoining() && first.confirmsDirectory(self, metadata.directoryId())
                 ? metadata.afterJoining()
                 : metadata;
     }

@@ -100,7 +100,7 @@ class NodeLoopTest {
         public void ticked(long nowNanos) {}
 
         @Override
-        public boolean mayCount(long peer) {
+        public boolean mayProcessMessages(long peer) {
             return true;
         }
 

@@ -46,7 +46,7 @@ class AutopilotTest extends AdmissionFixture {
     void aWipedMemberThatHasRejoinedOneGroupAutomaticallyRejoinsTheOthersAsALearner() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
-        Membership.Member next = after(Standing.VOTER, MemberInfo.of("n2").withData(5));
+        Membership.Member next = after(Standing.VOTER, MemberInfo.of("n2").withDirectoryId(5));
         assertEquals(Standing.LEARNER, next.standing());
         assertEquals(6, MemberInfo.of(next).directoryId());
     }
@@ -55,7 +55,7 @@ class AutopilotTest extends AdmissionFixture {
     void leaderDoesNotDemoteAVoterForDataLossBasedOnAnOutdatedHandshake() {
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
-        MemberInfo other = MemberInfo.of("n2").withData(7);
+        MemberInfo other = MemberInfo.of("n2").withDirectoryId(7);
         assertEquals(Standing.VOTER, after(Standing.VOTER, other, 10, 11).standing());
         assertEquals(Standing.LEARNER, after(Standing.VOTER, other, 10, 9).standing());
         assertEquals(
@@ -65,7 +65,7 @@ class AutopilotTest extends AdmissionFixture {
 
     @Test
     void aLearnerIsNotPromotedWhileItIsStillBarredFromVotingAfterDataLoss() {
-        MemberInfo rising = MemberInfo.of("n2").withData(6).withPromotion(true);
+        MemberInfo rising = MemberInfo.of("n2").withDirectoryId(6).withPromotion(true);
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Admission.AGAIN), false));
         assertEquals(Standing.LEARNER, after(Standing.LEARNER, rising).standing());

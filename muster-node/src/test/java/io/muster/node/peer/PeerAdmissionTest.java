@@ -58,7 +58,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 9, 103, Admission.NOTHING, 0, own), false));
         assertEquals(5, admission.info(N2, null).peerDirectoryId());
         assertEquals(0, admission.info(0, null).peerDirectoryId());
-        admission.onDisconnect(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
+        admission.onGoodbye(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
         assertFalse(admission.identity().isQuarantined());
     }
 
@@ -71,10 +71,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void memberOfOnlyOneGroupAsksToJoinTheOthers() {
         groups(THREE, Membership.NONE);
-        assertTrue(admission.isJoining());
+        assertTrue(admission.awaitsAdmission());
         assertEquals(Admission.VOTER, admission.info(0, null).requestedAdmission());
         groups(THREE, THREE);
-        assertFalse(admission.isJoining());
+        assertFalse(admission.awaitsAdmission());
         admission.onProbe(n2(5, 1, 100, Admission.VOTER));
         assertEquals(0, admission.joinRequests().all().size());
         groups(THREE, Membership.ofVoters(N1));
@@ -265,20 +265,20 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void nodeRestoredFromAnOldDiskCopyDoesNotVoteUntilItHasRejoinedTheCluster() {
         long before = metadata.current().directoryId();
-        admission.onDisconnect(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
+        admission.onGoodbye(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
         assertFalse(admission.identity().isQuarantined());
-        admission.onDisconnect(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        admission.onGoodbye(DisconnectReason.OLD_DATA, "gone back in time", N2);
         assertTrue(admission.identity().isQuarantined());
         assertTrue(admission.identity().takeAnnouncement());
         assertFalse(admission.identity().takeAnnouncement());
         long after = metadata.current().directoryId();
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
-        admission.onDisconnect(DisconnectReason.OLD_DATA, "said by another one", N2);
+        admission.onGoodbye(DisconnectReason.OLD_DATA, "said by another one", N2);
         assertEquals(after, metadata.current().directoryId());
         assertEquals(Admission.AGAIN, admission.info(0, null).requestedAdmission());
 
         Membership named = THREE.with(List.of(new Change(
-                N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
+                N1, Standing.VOTER, MemberInfo.of("n1").withDirectoryId(after).encode())));
         status = status(named, 3, 3);
         admission.tick(0);
         assertFalse(admission.identity().isQuarantined());
@@ -340,10 +340,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void nodeIgnoresADataLossReportFromARemovedMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onGoodbye(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
         assertNull(admission.identity().rejectionReason());
-        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
+        admission.onGoodbye(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
         assertTrue(admission.identity().isQuarantined(), "who is not known by name is one of the configured addresses");
     }
 
@@ -354,10 +354,10 @@ class PeerAdmissionTest extends AdmissionFixture {
         Membership without =
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
         groups(without, naming("n1", 77));
-        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onGoodbye(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(admission.identity().isQuarantined());
         groups(without, THREE);
-        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onGoodbye(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(
                 admission.identity().isQuarantined(), "a founder votes with that member, though it is not named there");
     }
@@ -365,7 +365,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void initialVoterStopsVotingIfAPeerInAnyOfItsGroupsReportsTheVotersDataLoss() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
-        admission.onDisconnect(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        admission.onGoodbye(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertTrue(admission.identity().isQuarantined());
     }
 
@@ -385,7 +385,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     void nodeStopsVotingWhenToldItRunsOnAnOldDiskCopyEvenByANonMember() {
         status = status(Membership.ofVoters(N1), 1, 1);
         long before = metadata.current().directoryId();
-        admission.onDisconnect(DisconnectReason.OLD_DATA, "gone back in time", N2);
+        admission.onGoodbye(DisconnectReason.OLD_DATA, "gone back in time", N2);
         assertTrue(admission.identity().isQuarantined());
         assertNotEquals(before, metadata.current().directoryId());
     }
@@ -397,10 +397,12 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNull(answer(5, 0, 100));
         assertEquals(
                 5,
-                admission.completed(N2, MemberInfo.of("n2").withData(4)).directoryId(),
+                admission.completed(N2, MemberInfo.of("n2").withDirectoryId(4)).directoryId(),
                 "nobody else has taken it in");
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 0, 101));
-        assertEquals(6, admission.completed(N2, MemberInfo.of("n2").withData(6)).directoryId());
+        assertEquals(
+                6,
+                admission.completed(N2, MemberInfo.of("n2").withDirectoryId(6)).directoryId());
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 0, 101));
     }
@@ -409,8 +411,14 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void wipedPeerIsAcceptedAsSoonAsTheLogListsItAsAVoterWithItsNewDataDirectory() {
         Membership votes = THREE.with(List.of(
-                new Change(N1, Standing.VOTER, MemberInfo.of("n1").withData(1).encode()),
-                new Change(N2, Standing.VOTER, MemberInfo.of("n2").withData(6).encode())));
+                new Change(
+                        N1,
+                        Standing.VOTER,
+                        MemberInfo.of("n1").withDirectoryId(1).encode()),
+                new Change(
+                        N2,
+                        Standing.VOTER,
+                        MemberInfo.of("n2").withDirectoryId(6).encode())));
         assertNull(answer(5, 1, 100));
         status = status(votes, 3, 0);
         assertEquals(2, admission.info(0, null).membershipVersion());

@@ -100,7 +100,7 @@ class NodeStorageTest {
                 .with(List.of(new Membership.Change(
                         NodeKey.of("n1"),
                         Membership.Standing.VOTER,
-                        MemberInfo.of("n1").withData(data).encode())))
+                        MemberInfo.of("n1").withDirectoryId(data).encode())))
                 .encode();
         List<Write> batch = new ArrayList<>();
         for (int group = 1; group <= 3; group++) {

@@ -48,8 +48,8 @@ final class Search<S> {
     /** A frame of the search stack: the operation linearized last, and the alternatives still to try after it. */
     private static final class Node<S> {
         /**
-         * The model state just before {@link #operation} was applied, or null for the first frame. The search uses it
-         * to report the order of operations that it found.
+         * The model state just before {@link #operation} was applied, or null at the start of the search. The search
+         * uses it to report the order of operations that it found.
          */
         private final @Nullable Branch<S> from;
 

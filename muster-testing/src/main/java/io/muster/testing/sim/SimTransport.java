@@ -75,7 +75,7 @@ final class SimTransport implements Transport {
         HandshakePolicy.Refusal refusal = config.policy().admit(theirs, false);
         if (refusal != null) {
             node.count("handshakes refused: " + refusal.reason());
-            other.config.policy().onDisconnect(refusal.reason(), refusal.text(), node.key());
+            other.config.policy().onGoodbye(refusal.reason(), refusal.text(), node.key());
         }
         return refusal == null;
     }
