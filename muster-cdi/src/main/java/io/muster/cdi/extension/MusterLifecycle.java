@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -126,20 +125,18 @@ public final class MusterLifecycle {
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));
         phase = ClusterStatus.Phase.RUNNING;
         // Only the first listener gets the events since the start, and the services listen too.
-        CompletableFuture<Boolean> attached = new CompletableFuture<>();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
-        node.listen(event -> {
-            if (attached.join()) {
-                deliver(event, container, application);
-            }
-        });
+        StartupGate events = new StartupGate(event -> deliver(event, container, application));
         try {
+            node.listen(events);
             services.attach(node, container);
             published.start(node.host());
-            attached.complete(true);
-        } finally {
-            attached.complete(false);
+        } catch (RuntimeException | Error e) {
+            events.discard();
+            stopAfter(e);
+            throw e;
         }
+        events.open();
         LOG.log(
                 Level.INFO,
                 () -> "node " + node.id() + " started with "
@@ -154,9 +151,22 @@ public final class MusterLifecycle {
             try {
                 services.start(container);
             } catch (RuntimeException | Error e) {
-                // A container whose start fails may fire no shutdown event.
-                stop();
+                stopAfter(e);
                 throw e;
+            }
+        }
+    }
+
+    /**
+     * Stops the node without hiding why the start has failed. A container whose start fails may fire no shutdown event,
+     * and the node would go on leading without its beans.
+     */
+    private void stopAfter(Throwable failure) {
+        try {
+            stop();
+        } catch (RuntimeException | Error e) {
+            if (!e.equals(failure)) {
+                failure.addSuppressed(e);
             }
         }
     }

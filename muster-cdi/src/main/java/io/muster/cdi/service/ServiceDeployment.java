@@ -158,20 +158,8 @@ public final class ServiceDeployment {
         return all;
     }
 
-    /** Makes the services available to the application, once the node runs. A failure closes the node. */
+    /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
     public void attach(MusterNode node, BeanContainer container) {
-        try {
-            prepare(node, container);
-        } catch (RuntimeException | Error e) {
-            // A container that fails to start may not shut down, and the node would go on leading without its beans.
-            try (node) {
-                services.close();
-            }
-            throw e;
-        }
-    }
-
-    private void prepare(MusterNode node, BeanContainer container) {
         services.attach(node);
         container.createInstance().select(ServiceRuntime.class).get().set(services);
         if (!node.config().membership().witness()) {
