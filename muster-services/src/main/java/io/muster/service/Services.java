@@ -97,7 +97,7 @@ public final class Services implements AutoCloseable {
         this.database = new Database(config);
         this.sql = new JdbcSteps(config.node().clusterName(), database);
         this.closedWorkflows = new ClosedStore(config);
-        contexts.useTransactions(() -> database.transactions().active());
+        contexts.useTransactions(database::inTransaction);
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
         }

@@ -1,7 +1,9 @@
 package io.muster.service.internal.sql;
 
 import io.muster.MusterConfig;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.config.ServiceKeys;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -76,6 +78,19 @@ public final class Database {
     /** Returns whether the program has JTA. */
     public boolean hasTransactions() {
         return !transactions.equals(Transactions.NONE);
+    }
+
+    /**
+     * Returns whether the calling thread is known to have a transaction. A transaction manager that cannot answer, as
+     * when its JNDI is disabled, must not fail work that needs no transaction.
+     */
+    public boolean inTransaction() {
+        try {
+            return transactions.active();
+        } catch (RuntimeException | LinkageError e) {
+            Driver.LOG.log(Level.DEBUG, "the transaction manager has not answered", e);
+            return false;
+        }
     }
 
     /** Returns the container's transactions. */

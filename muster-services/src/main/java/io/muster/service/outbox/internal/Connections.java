@@ -138,7 +138,7 @@ final class Connections {
     private <T> T run(Work<T> work) {
         requireTable();
         try (Connection connection = source().getConnection()) {
-            if (database.transactions().active()) {
+            if (database.inTransaction()) {
                 // An operator's call joins the transaction of its thread.
                 return work.run(connection);
             }
