@@ -63,6 +63,15 @@ final class ConfigNames {
      */
     private static final Set<String> COMMAND_LINE = Set.of("MUSTER_URL", "MUSTER_TOKEN", "muster.url", "muster.token");
 
+    /**
+     * The names that builds and images give to the version and the location of a dependency, such as {@code
+     * muster.version} or {@code MUSTER_HOME}. Maven passes its command line's properties to the tests.
+     */
+    private static final Pattern BUILD_PROPERTY = Pattern.compile(
+            "muster[._-](((bom|platform|cdi|cli|core|node|services|testing|temporal|mvstore|archetype)[._-])?"
+                    + "(version|group[._-]?id|artifact[._-]?id)|home)",
+            Pattern.CASE_INSENSITIVE);
+
     private final ConfigValues values;
 
     ConfigNames(ConfigValues values) {
@@ -87,6 +96,7 @@ final class ConfigNames {
                     || ConfigLists.isElement(bare)
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)
+                    || BUILD_PROPERTY.matcher(name).matches()
                     // The options of the simulator reach all tests of a build, also those on real nodes.
                     || name.startsWith("muster.sim.")) {
                 continue;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,28 @@ class ConfigNamesTest {
         assertTrue(problem.text().contains("did you mean " + right + "?"), problem.text());
         assertTrue(
                 read(right, "x", "MUSTER_PORT", "tcp://10.0.0.1:9993").errors().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "muster.version",
+        "MUSTER_VERSION",
+        "muster.bom.version",
+        "muster-cdi.version",
+        "muster.groupId",
+        "muster.home"
+    })
+    void aPropertyOfTheBuildIsNoKey(String name) {
+        MusterConfig.Reading reading = read(name, "1.0");
+        assertEquals(List.of(), reading.errors());
+        assertEquals(read().warnings(), reading.warnings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"muster.versions", "muster.version.peers", "muster.tls.version", "muster.node.home", "muster.data.home"
+    })
+    void aNameThatOnlyResemblesAPropertyOfTheBuildIsRefused(String name) {
+        assertEquals("MUSTER-1501", only(read(name, "x")).code());
     }
 
     @Test
