@@ -91,7 +91,7 @@
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
     <weld.version>5.1.2.Final</weld.version>
-    <weld-junit5.version>4.0.3.Final</weld-junit5.version>
+    <weld-junit5.version>5.0.3.Final</weld-junit5.version>
     <smallrye-config.version>3.17.2</smallrye-config.version>
     <smallrye-health.version>4.3.0</smallrye-health.version>
 

@@ -109,6 +109,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Declared, because weld-junit5 would bring a Weld for a later CDI than Muster's minimum. -->
+      <groupId>org.jboss.weld.se</groupId>
+      <artifactId>weld-se-core</artifactId>
+      <version>${weld.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jboss.weld</groupId>
       <artifactId>weld-junit5</artifactId>
       <version>${weld-junit5.version}</version>

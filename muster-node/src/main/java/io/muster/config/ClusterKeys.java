@@ -16,7 +16,7 @@ public final class ClusterKeys {
             .component(MusterConfig::preset)
             .byDefault("production")
             .describe("Selects the defaults of unset keys. A preset changes only values, never behaviour. Under"
-                    + " `@QuarkusTest` and `@HelidonTest` the default is `testing`.");
+                    + " `@QuarkusTest`, `@HelidonTest` and Weld's JUnit extensions the default is `testing`.");
 
     public static final ConfigKey<String> NODE_ID = KEYS.text("muster.node.id")
             .component(config -> config.node().id())

@@ -4,12 +4,19 @@ package io.muster.cdi.extension.validation;
 public final class TestRunners {
     private TestRunners() {}
 
-    /** Returns whether {@code @QuarkusTest} or {@code @HelidonTest} is starting the application on this thread. */
+    /** Returns whether the test extension of Quarkus, Helidon or Weld is starting the application on this thread. */
     public static boolean active() {
-        return quarkus()
-                || StackWalker.getInstance()
-                        .walk(frames -> frames.anyMatch(
-                                frame -> frame.getClassName().startsWith("io.helidon.microprofile.testing.")));
+        return quarkus() || calledFrom("io.helidon.microprofile.testing.") || calledFrom("org.jboss.weld.junit");
+    }
+
+    /** Returns whether Muster's simulator is starting the application on this thread. */
+    public static boolean simulated() {
+        return calledFrom("io.muster.testing.host.");
+    }
+
+    private static boolean calledFrom(String prefix) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(prefix)));
     }
 
     private static boolean quarkus() {
