@@ -113,18 +113,17 @@ final class ActivityHost implements DynamicActivity {
 
     /** Runs the attempt once it has a slot, unless its supervisor has given up by then. */
     private SqlSteps.Result inSlot(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
-        ActivityType type = attempt.type;
         try {
             ActivitySlots.Slot slot = catalog.monitor().slots().acquire(intake::blocked);
             try (slot) {
                 if (stopping || !admitted.complete(true)) {
                     return new SqlSteps.Stalled("the attempt has not begun");
                 }
-                return type.options().sql() ? withSql(attempt, row) : plain(attempt);
+                return attempt.sql ? withSql(attempt, row) : plain(attempt);
             }
         } catch (InterruptedException | RuntimeException | Error e) {
             // An SQL step may have committed, and only its repetition can tell.
-            return type.options().sql() ? new SqlSteps.Stalled(Fault.of(e).text()) : new SqlSteps.Failed(e);
+            return attempt.sql ? new SqlSteps.Stalled(Fault.of(e).text()) : new SqlSteps.Failed(e);
         }
     }
 
@@ -151,10 +150,10 @@ final class ActivityHost implements DynamicActivity {
         ActivityType type = attempt.type;
         Duration timeout = attempt.timeout();
         // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
-        if (beatUntil(done, attempt, context, type.options().sql() ? Requests.longestAttempt(type) : timeout)) {
+        if (beatUntil(done, attempt, context, attempt.sql ? Requests.longestAttempt(type) : timeout)) {
             return Waits.result(done);
         }
-        if (type.options().sql()) {
+        if (attempt.sql) {
             return new SqlSteps.Stalled("it did not answer");
         }
         attempt.giveUp();

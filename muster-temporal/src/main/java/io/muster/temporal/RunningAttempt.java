@@ -24,6 +24,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
 
     final Stored.Call call;
     final ActivityType type;
+    final boolean sql;
     private final WorkflowCatalog catalog;
     private final Host host;
     private final long begun;
@@ -34,6 +35,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
             Stored.Call call, ActivityType type, WorkflowCatalog catalog, Host host, Optional<byte[]> lastHeartbeat) {
         this.call = call;
         this.type = type;
+        this.sql = type.runsAsSqlStep();
         this.catalog = catalog;
         this.host = host;
         this.begun = host.nanoTime();

@@ -3,14 +3,13 @@ package io.muster.cdi.service;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.cdi.extension.model.CdiKeys;
-import io.muster.service.internal.sql.Dialect;
+import io.muster.cdi.extension.validation.TestRunners;
+import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.BeanContainer;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.time.Duration;
+import java.lang.System.Logger.Level;
+import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +24,6 @@ final class DataSources {
     static final String KEY = CdiKeys.SQL_DATA_SOURCE.name();
 
     private static final String DEFAULT_NAME = "java:comp/DefaultDataSource";
-    private static final Duration PROBE_TIME = Duration.ofSeconds(5);
 
     private final BeanContainer container;
     private final Host host;
@@ -70,6 +68,21 @@ final class DataSources {
         return source;
     }
 
+    /** Returns the data source of a test in which test doubles may replace all its users. It makes no check. */
+    Optional<DataSource> ifPresent(Optional<String> name) {
+        try {
+            Annotation qualifier = name.isPresent() ? NamedLiteral.of(name.get()) : Default.Literal.INSTANCE;
+            Instance<DataSource> bean = container.createInstance().select(DataSource.class, qualifier);
+            return bean.isResolvable()
+                    ? Optional.of(bean.get())
+                    : ContainerLookup.jndi(DataSource.class, name.orElse(DEFAULT_NAME));
+        } catch (RuntimeException e) {
+            System.getLogger("io.muster.cdi")
+                    .log(Level.WARNING, "the data source cannot be created, so only test doubles of SQL steps run", e);
+            return Optional.empty();
+        }
+    }
+
     private static DeploymentRejectedException absent(List<String> users, String reason) {
         return new DeploymentRejectedException(users.stream()
                 .map(user -> user + " but no database: " + reason + ". Set " + KEY
@@ -79,18 +92,14 @@ final class DataSources {
 
     /** Returns the name of the dialect, or an empty string if the database does not answer. That is no error. */
     private String dialect(DataSource source) {
+        if (TestRunners.simulated()) {
+            // The simulator runs no task while this thread waits. The steps report an unsupported database.
+            return "";
+        }
         CompletableFuture<String> name = new CompletableFuture<>();
-        host.start("muster-sql-probe", () -> {
-            try (Connection connection = source.getConnection()) {
-                name.complete(Dialect.of(connection).name());
-            } catch (SQLFeatureNotSupportedException e) {
-                name.completeExceptionally(e);
-            } catch (SQLException | RuntimeException e) {
-                name.complete("");
-            }
-        });
+        host.start("muster-sql-probe", () -> DatabaseProbe.readDialect(source, name));
         try {
-            return name.get(PROBE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+            return name.get(DatabaseProbe.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new DeploymentRejectedException(List.of(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())));

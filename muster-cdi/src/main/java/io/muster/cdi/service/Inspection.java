@@ -26,8 +26,7 @@ public final class Inspection {
     private final Function<String, Optional<String>> properties;
     private final Problems problems;
     private final Set<Service> enabled = EnumSet.noneOf(Service.class);
-    private final List<String> databaseUsers = new ArrayList<>();
-    private final List<String> problemsWithoutJta = new ArrayList<>();
+    private final List<DatabaseUser> databaseUsers = new ArrayList<>();
 
     Inspection(MusterConfig config, Function<String, Optional<String>> properties, Problems problems) {
         this.config = config;
@@ -50,28 +49,12 @@ public final class Inspection {
         enabled.add(service);
     }
 
-    /**
-     * Records that the application needs its data source. The start fails if there is none.
-     *
-     * @param code the problem code of that failure
-     * @param where the class and member that needs it
-     * @param what the start of the message, such as {@code has sql = true}
-     */
-    void requireDatabase(int code, String where, String what) {
-        databaseUsers.add("MUSTER-" + code + " " + where + ": " + what);
+    /** Records that the application needs its data source. */
+    void requireDatabase(DatabaseUser user) {
+        databaseUsers.add(user);
     }
 
-    /** Records a method with {@code sql = true} and {@code @Transactional}. The start fails without JTA. */
-    void requireTransactions(int code, String where) {
-        problemsWithoutJta.add("MUSTER-" + code + " " + where + ": has sql = true and @Transactional, but the runtime"
-                + " has no transaction manager. Add its JTA support, or remove the annotation and use connection()");
-    }
-
-    List<String> problemsWithoutJta() {
-        return problemsWithoutJta;
-    }
-
-    List<String> databaseUsers() {
+    List<DatabaseUser> databaseUsers() {
         return databaseUsers;
     }
 

@@ -17,7 +17,8 @@ final class OutboxBinding implements ServiceBinding {
     public void inspect(InjectionSite site, Inspection inspection) {
         if (site.rawType() == Outbox.class) {
             inspection.enable(Service.OUTBOX);
-            inspection.requireDatabase(1680, site.where(), "injects the outbox");
+            inspection.requireDatabase(
+                    new DatabaseUser("MUSTER-1680 " + site.where() + ": injects the outbox", false, null));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.cdi.Activity;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.service.Services;
 import io.muster.service.internal.sql.Database;
@@ -13,15 +14,16 @@ import javax.sql.DataSource;
 
 /** Checks the methods with {@code sql = true}, and gives the services their {@link DataSource}. */
 final class SqlBinding implements ServiceBinding {
-    private List<String> users = List.of();
-    private List<String> withoutJta = List.of();
+    private List<DatabaseUser> users = List.of();
 
     /** Reports what keeps a method from running with {@code sql = true}, under the problem code of its service. */
     static void check(Class<?> bean, Method method, int code, Inspection inspection) {
         String where = bean.getSimpleName() + "." + method.getName();
-        inspection.requireDatabase(code, where, "has sql = true");
-        if (Transactions.declaredOn(bean, method)) {
-            inspection.requireTransactions(code, where);
+        boolean transactional = Transactions.declaredOn(bean, method);
+        boolean replaceable = method.isAnnotationPresent(Activity.class) && TestDoubles.enabled(inspection.config());
+        inspection.requireDatabase(new DatabaseUser(
+                "MUSTER-" + code + " " + where + ": has sql = true", transactional, replaceable ? bean : null));
+        if (transactional) {
             JtaTransactions.apart(bean, method).ifPresent(type -> inspection
                     .problems()
                     .error(
@@ -35,22 +37,38 @@ final class SqlBinding implements ServiceBinding {
     @Override
     public void finish(Inspection inspection) {
         users = inspection.databaseUsers();
-        withoutJta = inspection.problemsWithoutJta();
     }
 
     @Override
     public void prepare(Services services, BeanAccess beans) {
         Database database = services.unwrap(Database.class);
         database.use(transactions(beans));
-        if (!database.hasTransactions() && !withoutJta.isEmpty()) {
-            throw new DeploymentRejectedException(withoutJta);
+        List<DatabaseUser> real = users.stream()
+                .filter(user -> user.activities() == null || !TestDoubles.mayReplace(user.activities(), beans))
+                .toList();
+        if (!database.hasTransactions()) {
+            refuseTransactional(real);
         }
         DataSources sources = new DataSources(beans.container(), services.node().host());
         Optional<String> name = services.node().config().get(CdiKeys.SQL_DATA_SOURCE);
-        if (name.isPresent()) {
+        if (real.isEmpty() && !users.isEmpty()) {
+            sources.ifPresent(name).ifPresent(services::useDataSource);
+        } else if (name.isPresent()) {
             services.useDataSource(sources.named(name.get()));
-        } else if (!users.isEmpty()) {
-            services.useDataSource(sources.byDefault(users));
+        } else if (!real.isEmpty()) {
+            services.useDataSource(
+                    sources.byDefault(real.stream().map(DatabaseUser::need).toList()));
+        }
+    }
+
+    private static void refuseTransactional(List<DatabaseUser> users) {
+        List<String> problems = users.stream()
+                .filter(DatabaseUser::transactional)
+                .map(user -> user.need() + " and @Transactional, but the runtime has no transaction manager."
+                        + " Add its JTA support, or remove the annotation and use connection()")
+                .toList();
+        if (!problems.isEmpty()) {
+            throw new DeploymentRejectedException(problems);
         }
     }
 
@@ -60,7 +78,7 @@ final class SqlBinding implements ServiceBinding {
             return JtaTransactions.find(beans.container());
         } catch (ClassNotFoundException e) {
             return Transactions.NONE;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             // An application that needs no transactions must still start.
             System.getLogger("io.muster.cdi").log(Level.WARNING, "the runtime's transactions are not available", e);
             return Transactions.NONE;

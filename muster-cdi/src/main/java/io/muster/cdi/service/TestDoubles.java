@@ -1,8 +1,14 @@
 package io.muster.cdi.service;
 
+import io.muster.MusterConfig;
+import io.muster.Preset;
+import io.muster.cdi.Activity;
+import io.muster.cdi.extension.validation.TestRunners;
 import io.muster.service.workflow.internal.ActivityType;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.inject.Alternative;
+import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Singleton;
@@ -33,11 +39,69 @@ final class TestDoubles {
 
     private record Declared(Class<?> bean, Method method, ActivityType activity) {}
 
-    /** The object that stands in for the bean of an activity, and its method. */
-    record Target(Object object, Method method) {}
+    /**
+     * The object that stands in for the bean of an activity, and its method.
+     *
+     * @param own the activity's bean if the object is its client proxy, which may have a mock installed
+     */
+    record Target(Object object, Method method, @Nullable Bean<?> own) {}
 
     TestDoubles(BeanContainer container) {
         this.container = container;
+    }
+
+    /** Returns whether the application runs in a test. */
+    static boolean enabled(MusterConfig config) {
+        return config.preset() == Preset.TESTING || TestRunners.active();
+    }
+
+    static boolean isAlternative(Class<?> bean) {
+        return Stream.of(bean.getAnnotations())
+                .map(Annotation::annotationType)
+                .anyMatch(type -> type == Alternative.class || type.isAnnotationPresent(Alternative.class));
+    }
+
+    /** Returns whether a class with activities is an alternative, or extends a class that could run them itself. */
+    static boolean isFake(Class<?> bean) {
+        Class<?> parent = bean.getSuperclass();
+        return isAlternative(bean)
+                || (parent != null
+                        && !Modifier.isAbstract(parent.getModifiers())
+                        && Inspection.methods(parent).stream()
+                                .anyMatch(method -> method.isAnnotationPresent(Activity.class)));
+    }
+
+    /** Returns whether the calls of a class with activities go to a test double, or may do so later in the test. */
+    static boolean mayReplace(Class<?> type, BeanAccess beans) {
+        BeanContainer container = beans.container();
+        Bean<?> own = container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
+                .filter(bean -> bean.getBeanClass() == type)
+                .findFirst()
+                .orElse(null);
+        if (own == null || isFake(type)) {
+            return true;
+        }
+        boolean outranked = own.getTypes().stream()
+                .filter(each -> each != Object.class)
+                .flatMap(each -> container.getBeans(each, Any.Literal.INSTANCE).stream())
+                .anyMatch(
+                        other -> !other.equals(own) && (other.isAlternative() || isAlternative(other.getBeanClass())));
+        return outranked
+                || (container.isNormalScope(own.getScope())
+                        && acceptsMocks(
+                                container.getReference(own, Object.class, container.createCreationalContext(own))));
+    }
+
+    /** Returns whether a call of a target reaches a test double. It needs a request context. */
+    @SuppressWarnings("ReferenceEquality") // a mock may equal anything
+    boolean isDouble(Target target) throws ReflectiveOperationException {
+        Bean<?> own = target.own();
+        if (own == null) {
+            return true;
+        }
+        Object proxy = target.object();
+        Object delegate = proxy.getClass().getMethod("arc_contextualInstance").invoke(proxy);
+        return delegate != container.getContext(own.getScope()).get(own);
     }
 
     /** Adds an activity, before any workflow runs. */
@@ -76,7 +140,7 @@ final class TestDoubles {
             List<Declared> offered = offeredBy(field.getType());
             boolean own = bean != null && offered.stream().anyMatch(each -> each.bean() == bean.getBeanClass());
             if (!offered.isEmpty() && (!own || acceptsMocks(value)) && bean != null) {
-                field.set(instance, proxy(field.getType(), value, offered));
+                field.set(instance, proxy(field.getType(), value, own ? bean : null, offered));
             } else if (offered.isEmpty() && bean != null && depth < DEPTH_MAX && !isMusters(bean.getBeanClass())) {
                 Object helper = unwrap(bean, value);
                 if (helper != null) {
@@ -127,7 +191,7 @@ final class TestDoubles {
                         .toList();
     }
 
-    private Object proxy(Class<?> type, Object target, List<Declared> offered) {
+    private Object proxy(Class<?> type, Object target, @Nullable Bean<?> own, List<Declared> offered) {
         return ClassProxy.of(type, (proxy, method, given) -> {
             @Nullable Object[] arguments = given == null ? new Object[0] : given;
             method.trySetAccessible();
@@ -135,7 +199,7 @@ final class TestDoubles {
                 if (each.method().getName().equals(method.getName())
                         && Inspection.parameters(each.bean(), each.method())
                                 .equals(Inspection.parameters(each.bean(), method))) {
-                    targets.put(each.activity(), new Target(target, method));
+                    targets.put(each.activity(), new Target(target, method, own));
                     return each.activity().call(arguments);
                 }
             }

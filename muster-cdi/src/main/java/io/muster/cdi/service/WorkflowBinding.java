@@ -1,15 +1,13 @@
 package io.muster.cdi.service;
 
-import io.muster.MusterConfig;
-import io.muster.Preset;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.cdi.extension.validation.TestRunners;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
@@ -21,7 +19,6 @@ import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.event.Event;
-import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.inject.Scope;
@@ -65,16 +62,12 @@ final class WorkflowBinding implements ServiceBinding {
         if (workflow != null) {
             inspection.enable(Service.WORKFLOWS);
             workflow(bean, workflow, inspection);
-            if (inTests(inspection.config())) {
+            if (TestDoubles.enabled(inspection.config())) {
                 // A test may deploy a producer of a mock, and not the bean that it stands for.
                 TestDoubles.fields(bean).forEach(field -> inspectActivities(field.getType(), inspection));
             }
         }
         inspectActivities(bean, inspection);
-    }
-
-    private static boolean inTests(MusterConfig config) {
-        return config.preset() == Preset.TESTING || TestRunners.active();
     }
 
     private void inspectActivities(Class<?> bean, Inspection inspection) {
@@ -93,7 +86,8 @@ final class WorkflowBinding implements ServiceBinding {
                 if (methods.stream().noneMatch(other -> overrides(bean, other, method))) {
                     activity(bean, method, activity, inspection);
                 }
-            } else if (declaredAbove(bean, bean, method) && !(isAlternative(bean) && inTests(inspection.config()))) {
+            } else if (declaredAbove(bean, bean, method)
+                    && !(TestDoubles.isAlternative(bean) && TestDoubles.enabled(inspection.config()))) {
                 inspection
                         .problems()
                         .error(
@@ -102,12 +96,6 @@ final class WorkflowBinding implements ServiceBinding {
                                 "overrides an @Activity, so every replay would run it. Repeat the annotation");
             }
         }
-    }
-
-    private static boolean isAlternative(Class<?> bean) {
-        return Stream.of(bean.getAnnotations())
-                .map(Annotation::annotationType)
-                .anyMatch(type -> type == Alternative.class || type.isAnnotationPresent(Alternative.class));
     }
 
     /** Returns the methods of a class and its superclasses, and the activities that it inherits as default methods. */
@@ -210,10 +198,12 @@ final class WorkflowBinding implements ServiceBinding {
         catalog.addImplementations(implementations(beans));
         ActivityMethods methods =
                 beans.container().createInstance().select(ActivityMethods.class).get();
-        TestDoubles doubles = inTests(services.node().config()) ? new TestDoubles(beans.container()) : null;
+        TestDoubles doubles = TestDoubles.enabled(services.node().config()) ? new TestDoubles(beans.container()) : null;
+        DatabaseProbe database = new DatabaseProbe(services.unwrap(Database.class));
         for (Found found : activities) {
             found.method().setAccessible(true);
-            ActivityType.Body body = body(found, beans, doubles, catalog);
+            ActivityType.Body body =
+                    doubles == null ? body(found, beans) : new BodyInTest(found, beans, doubles, catalog, database);
             ActivityType activity = catalog.add(found.name(), found.options(), found.bean(), found.method(), body);
             methods.add(found.bean(), found.method(), activity);
             if (doubles != null) {
@@ -239,24 +229,48 @@ final class WorkflowBinding implements ServiceBinding {
         });
     }
 
-    private static ActivityType.Body body(
-            Found found, BeanAccess beans, @Nullable TestDoubles doubles, WorkflowCatalog catalog) {
-        Method method = found.method();
-        // In a test the bean may be absent, because something stands in for it.
-        Bean<?> known = doubles == null ? beans.find(found.bean()) : null;
-        return arguments -> {
-            TestDoubles.Target standIn = doubles == null
-                    ? null
-                    : doubles.target(Objects.requireNonNull(catalog.activity(found.name())))
-                            .orElse(null);
-            if (standIn != null) {
-                return beans.<@Nullable Object>inRequest(
-                        () -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
+    private static ActivityType.Body body(Found found, BeanAccess beans) {
+        Bean<Object> bean = erased(beans.find(found.bean()));
+        return arguments -> beans.<Object, @Nullable Object>use(
+                bean, target -> BeanAccess.invoke(found.method(), target, arguments));
+    }
+
+    /** The code of an activity in a test. Its bean may be absent, because a test double stands in for it. */
+    private record BodyInTest(
+            Found found, BeanAccess beans, TestDoubles doubles, WorkflowCatalog catalog, DatabaseProbe database)
+            implements ActivityType.Body {
+        private TestDoubles.@Nullable Target standIn() {
+            return doubles.target(Objects.requireNonNull(catalog.activity(found.name())))
+                    .orElse(null);
+        }
+
+        @Override
+        public @Nullable Object call(@Nullable Object[] arguments) throws Exception {
+            TestDoubles.Target standIn = standIn();
+            if (standIn == null) {
+                return body(found, beans).call(arguments);
             }
-            return beans.<Object, @Nullable Object>use(
-                    erased(known != null ? known : beans.find(found.bean())),
-                    target -> BeanAccess.invoke(method, target, arguments));
-        };
+            return beans.<@Nullable Object>inRequest(
+                    () -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
+        }
+
+        /** A spy or a fake may run SQL, so a test double still gets a database that answers. */
+        @Override
+        public boolean skipsDatabase() {
+            return reachesDouble() && !database.hasAnswered();
+        }
+
+        private boolean reachesDouble() {
+            TestDoubles.Target standIn = standIn();
+            try {
+                return TestDoubles.isFake(found.bean())
+                        || (standIn != null && beans.inRequest(() -> doubles.isDouble(standIn)));
+            } catch (Exception e) {
+                // The attempt meets the same failure, and reports it.
+                Driver.LOG.log(Level.DEBUG, "the bean of " + found.name() + " cannot be created", e);
+                return false;
+            }
+        }
     }
 
     /** The container knows all beans, whereas a CDI Lite build records only those that use Muster. */

@@ -46,9 +46,10 @@ class MockedActivitiesTest {
     @Inject
     ServiceRuntime runtime;
 
+    /** The application has no database, which the mock must not need. */
     @ApplicationScoped
     public static class Courier {
-        @Activity(retries = 2, delay = "50ms")
+        @Activity(retries = 2, delay = "50ms", sql = true)
         public String ship(String order) {
             throw new AssertionError("the real courier was called");
         }

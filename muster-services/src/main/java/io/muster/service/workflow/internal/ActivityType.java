@@ -51,6 +51,11 @@ public final class ActivityType {
         /** Calls the method, and throws what it throws. */
         @Nullable
         Object call(@Nullable Object[] arguments) throws Exception;
+
+        /** Returns whether the next call goes to a test double that runs without a database. It may block. */
+        default boolean skipsDatabase() {
+            return false;
+        }
     }
 
     ActivityType(
@@ -83,6 +88,11 @@ public final class ActivityType {
     /** Returns whether the method has {@code @Transactional}. */
     public boolean transactional() {
         return transactional;
+    }
+
+    /** Returns whether the next attempt is an SQL step. Ask once for each attempt, on a thread that may block. */
+    public boolean runsAsSqlStep() {
+        return options.sql() && !body.skipsDatabase();
     }
 
     /** Returns the stored name. */

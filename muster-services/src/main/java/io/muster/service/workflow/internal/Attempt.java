@@ -53,7 +53,8 @@ public record Attempt(
     @Override
     public Connection connection() {
         if (transaction == null) {
-            throw Refusals.misuse("this activity has no connection: declare it with sql = true");
+            throw Refusals.misuse("this activity has no connection: declare it with sql = true."
+                    + " A test double also needs a database that answers");
         }
         return transaction;
     }

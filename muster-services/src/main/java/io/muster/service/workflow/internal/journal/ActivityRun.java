@@ -49,6 +49,7 @@ final class ActivityRun {
     private final Duration limit;
     private volatile List<String> secrets = List.of();
     private final AtomicBoolean decided = new AtomicBoolean();
+    private volatile boolean sql;
     private volatile boolean finished;
     private volatile @Nullable Slot held;
     private volatile @Nullable String refusal;
@@ -110,6 +111,7 @@ final class ActivityRun {
         this.wakeup = wakeup;
         this.type = step.type();
         this.step = step;
+        this.sql = type.options().sql();
         this.limit = type.timeout(step.elapsed());
         Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp);
         this.attempt = new Attempt(
@@ -157,6 +159,7 @@ final class ActivityRun {
     void run(Bytes arguments) throws InterruptedException {
         try {
             secrets = type.secrets(arguments);
+            sql = type.runsAsSqlStep();
             int stalls = 0;
             boolean noted = false;
             SqlSteps.Result result = once(arguments);
@@ -226,7 +229,7 @@ final class ActivityRun {
 
     private SqlSteps.Result call(Bytes arguments) throws InterruptedException {
         try {
-            if (!type.options().sql()) {
+            if (!sql) {
                 return new SqlSteps.Committed(type.attempt(arguments, attempt));
             }
             SqlSteps.Step sqlStep = new SqlSteps.Step(
@@ -302,7 +305,7 @@ final class ActivityRun {
     /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
     Duration enforceTimeout() throws InterruptedException {
         // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
-        if (type.options().sql()) {
+        if (sql) {
             return Driver.IDLE;
         }
         synchronized (this) {
