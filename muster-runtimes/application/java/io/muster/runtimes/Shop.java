@@ -32,6 +32,9 @@ public class Shop {
     Audit audit;
 
     @Inject
+    Wishes wishes;
+
+    @Inject
     Locks locks;
 
     @Inject
@@ -72,6 +75,8 @@ public class Shop {
             case "insist" -> stock.insist();
             case "level" -> stock.level(argument);
             case "note" -> audit.note();
+            case "wish" -> wishes.add(argument);
+            case "wishes" -> wishes.count() + " " + wishes.all();
             case "events" -> events.get();
             case "observed" -> observations.getOrDefault(argument, 0);
             case "constructed" -> Stock.CONSTRUCTED.get();

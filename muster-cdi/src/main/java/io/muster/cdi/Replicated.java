@@ -4,6 +4,8 @@ import io.muster.Consistency;
 import io.muster.cdi.guard.RequiresExtension;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Stereotype;
+import jakarta.enterprise.util.Nonbinding;
+import jakarta.interceptor.InterceptorBinding;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -11,38 +13,47 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a bean whose state is replicated. Each write runs once on every replica of the group, in the same order, and is
- * durable on a quorum before it returns.
+ * Marks a bean whose state is replicated, or a method that changes such state. Each write runs once on every replica of
+ * the group, in the same order, and is durable on a quorum before it returns.
  *
  * <p>The state consists of all fields that are not static, transient or injected. Inject the class like any other bean.
  * The injected facade sends {@link Write} methods through the log and runs {@link Read} methods on the local replica.
  *
- * <p>This annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
+ * <p>On a class, this annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
+ * It may also be placed on a stereotype, which then makes its beans replicated.
  *
- * <p>It may also be placed on a stereotype, which then makes its beans replicated.
+ * <p>On a method, it marks a write as {@link Write} does, and the stored data is the same. Each concrete class that
+ * declares or inherits the method is a replicated bean. Annotate that class with {@link ApplicationScoped}, so that the
+ * container discovers it. Its other business methods, public or not, are reads, and deployment fails if one of them
+ * changes the state. The attributes describe the whole bean and are allowed only on the class. To set the id, timeout
+ * or rollback of the method, add {@link Write} to it.
  */
 @Stereotype
+@InterceptorBinding // A stereotype passes its bindings on to classes only, and a method needs the guard too.
 @RequiresExtension
 @ApplicationScoped
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 public @interface Replicated {
 
     /**
      * The stable name of the bean in its group. The default is the simple class name. Every logged command contains the
      * name, so set it before you rename the class.
      */
+    @Nonbinding
     String value() default "";
 
     /**
      * The Raft group of the bean. Beans in a group share one log, and a write can change several of them atomically.
      */
+    @Nonbinding
     String group() default "default";
 
     /**
      * The consistency level of reads that specify none, including public methods without an annotation. The default is
      * {@code muster.read.default}, which is linearizable unless configured.
      */
+    @Nonbinding
     Consistency[] read() default {};
 }

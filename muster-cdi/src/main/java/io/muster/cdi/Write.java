@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * it must not use the system clock, randomness, I/O or hash iteration order; see {@link Deterministic}. The caller
  * receives the method's result or exception, on whichever node the call was made. Arguments and results are copied,
  * never shared.
+ *
+ * <p>This annotation does not make its class a replicated bean. The class or one of its methods needs
+ * {@link Replicated}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,7 +20,6 @@ import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
-import jakarta.enterprise.inject.Stereotype;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -29,8 +28,10 @@ import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeforeShutdown;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import jakarta.enterprise.inject.spi.ProcessInjectionPoint;
 import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
 import jakarta.enterprise.inject.spi.ProcessManagedBean;
+import jakarta.enterprise.inject.spi.ProcessProducer;
 import jakarta.enterprise.inject.spi.WithAnnotations;
 import jakarta.interceptor.Interceptor;
 import java.lang.System.Logger;
@@ -62,6 +63,7 @@ public class MusterExtension implements Extension {
     private final List<AnnotatedType<?>> bystanders = new ArrayList<>();
     private final List<AnnotatedType<?>> interceptors = new ArrayList<>();
     private final ServiceDiscovery services = new ServiceDiscovery();
+    private final UndiscoveredClasses undiscovered = new UndiscoveredClasses();
     private volatile @Nullable MusterLifecycle lifecycle;
     private volatile @Nullable BeanManager archive;
 
@@ -115,16 +117,21 @@ public class MusterExtension implements Extension {
         services.injectionTarget(event.getAnnotatedType().getJavaClass());
     }
 
+    void collectInjectionPoint(@Observes ProcessInjectionPoint<?, ?> event) {
+        undiscovered.use(event.getInjectionPoint().getType());
+    }
+
+    void collectProducer(@Observes ProcessProducer<?, ?> event) {
+        undiscovered.use(event.getAnnotatedMember().getBaseType());
+    }
+
     void removeGuard(@Observes ProcessAnnotatedType<MissingExtensionInterceptor> event) {
         event.veto();
     }
 
     /** Collects a replicated type. This observer runs late, so that it sees the changes of other extensions. */
-    <T> void collect(
-            @Observes
-                    @Priority(Interceptor.Priority.PLATFORM_AFTER)
-                    @WithAnnotations({Replicated.class, Stereotype.class})
-                    ProcessAnnotatedType<T> event) {
+    <T> void collect(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) ProcessAnnotatedType<T> event) {
+        // @WithAnnotations would miss a class whose only @Replicated is on the method of an interface.
         if (!event.getAnnotatedType().getJavaClass().isAnnotation()
                 && !Stereotypes.replicated(event.getAnnotatedType()).isEmpty()) {
             replicated.add(event.getAnnotatedType());
@@ -132,10 +139,10 @@ public class MusterExtension implements Extension {
         }
     }
 
-    /** Subclasses of replicated classes inherit annotated members, so they come here, too. */
+    /** Collects classes with writes, and subclasses of replicated classes, which inherit annotated members. */
     <T> void lookAround(
             @Observes @WithAnnotations({Replicated.class, Write.class, Read.class}) ProcessAnnotatedType<T> event) {
-        if (SubclassFilter.is(event.getAnnotatedType())) {
+        if (BystanderFilter.is(event.getAnnotatedType())) {
             bystanders.add(event.getAnnotatedType());
         }
     }
@@ -156,6 +163,7 @@ public class MusterExtension implements Extension {
      */
     void addBeans(@Observes AfterBeanDiscovery event, BeanManager container) {
         Problems problems = new Problems();
+        undiscovered.check(replicated, problems);
         Optional<Deployment> deployment =
                 new DeploymentReader(container, ConfigProvider.getConfig(), problems).read(replicated, bystanders);
         Optional<ServiceDeployment> used = deployment.map(checked -> services.inspect(checked, container, problems));

@@ -6,8 +6,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The binding of {@link MissingExtensionInterceptor}. Every replicated bean has it through its stereotype. */
+/** The binding of {@link MissingExtensionInterceptor}. A class or method has it through {@code @Replicated}. */
 @InterceptorBinding
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 public @interface RequiresExtension {}

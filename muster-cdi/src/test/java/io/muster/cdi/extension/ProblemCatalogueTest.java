@@ -156,8 +156,60 @@ class ProblemCatalogueTest {
                 c("MUSTER-1208 Twice.count:", StateMistakes.Twice.class));
     }
 
+    static Stream<Case> replicatedMethodMistakes() {
+        return Stream.of(
+                c(
+                        "MUSTER-1105 Assigns.reset(): is a read and stores to Base.count, which would"
+                                + " change one replica only. Annotate it with @Replicated",
+                        ReplicatedMethodMistakes.Assigns.class),
+                c(
+                        "MUSTER-1105 HiddenAssigns.reset(): is a read and stores to Base.count, which"
+                                + " would change one replica only. Annotate it with @Replicated, or make it private",
+                        ReplicatedMethodMistakes.HiddenAssigns.class),
+                c(
+                        "MUSTER-1120 Clears.drop(): is a read and changes the contents of Clears.names",
+                        ReplicatedMethodMistakes.Clears.class),
+                c(
+                        "MUSTER-1105 CallsWrite.next(): is a read and calls the @Replicated method CallsWrite.add",
+                        ReplicatedMethodMistakes.CallsWrite.class),
+                c(
+                        "MUSTER-1101 Private.reset(): is a private @Replicated method",
+                        ReplicatedMethodMistakes.Private.class),
+                c("MUSTER-1101 Static.reset(): is a static @Replicated method", ReplicatedMethodMistakes.Static.class),
+                c("MUSTER-1101 Final.reset(): is final and a @Replicated method", ReplicatedMethodMistakes.Final.class),
+                c(
+                        "MUSTER-1103 Overrides.add(): overrides a @Replicated method of Base without @Replicated",
+                        ReplicatedMethodMistakes.Overrides.class),
+                c(
+                        "MUSTER-1106 AlsoRead.reset(): is both @Replicated and @Read",
+                        ReplicatedMethodMistakes.AlsoRead.class),
+                c("MUSTER-1125 SetsName.reset():", ReplicatedMethodMistakes.SetsName.class),
+                c("MUSTER-1125 SetsGroup.reset():", ReplicatedMethodMistakes.SetsGroup.class),
+                c("MUSTER-1125 SetsLevel.reset():", ReplicatedMethodMistakes.SetsLevel.class),
+                c("MUSTER-1121 UsesClock.now():", ReplicatedMethodMistakes.UsesClock.class),
+                c("MUSTER-1201 ReturnsThread.thread: result", ReplicatedMethodMistakes.ReturnsThread.class),
+                c("MUSTER-1007 Observer.on(String):", ReplicatedMethodMistakes.Observer.class),
+                c("MUSTER-1012 InTransaction.reset():", ReplicatedMethodMistakes.InTransaction.class),
+                c("MUSTER-1673 HasActivity.send():", ReplicatedMethodMistakes.HasActivity.class),
+                c("MUSTER-1676 HasJob.send():", ReplicatedMethodMistakes.HasJob.class),
+                c("MUSTER-1003 PerRequest: has the scope @RequestScoped", ReplicatedMethodMistakes.PerRequest.class),
+                c("MUSTER-1010 Resource: is @Path", ReplicatedMethodMistakes.Resource.class),
+                c("MUSTER-1646 Entity:", ReplicatedMethodMistakes.Entity.class),
+                c("MUSTER-1670 Flow:", ReplicatedMethodMistakes.Flow.class),
+                c(
+                        "MUSTER-1105 InheritsDefault.addTwo(): is a read and calls the @Replicated method",
+                        ReplicatedMethodMistakes.InheritsDefault.class),
+                c(
+                        "MUSTER-1127 OnlyWrite: has a @Write method but is not a replicated bean",
+                        ReplicatedMethodMistakes.OnlyWrite.class),
+                c(
+                        "MUSTER-1105 CallsInterface.next(): is a read and calls the @Replicated method Counter.add",
+                        ReplicatedMethodMistakes.CallsInterface.class,
+                        ReplicatedMethodMistakes.Sound.class));
+    }
+
     @ParameterizedTest
-    @MethodSource({"classMistakes", "methodMistakes", "stateMistakes"})
+    @MethodSource({"classMistakes", "methodMistakes", "replicatedMethodMistakes", "stateMistakes"})
     void mistakeIsFoundAndNothingElse(Case mistake) {
         List<String> found = problems(Map.of(), mistake.classes().toArray(Class<?>[]::new));
         assertEquals(1, found.size(), () -> String.join("\n", found));
@@ -197,6 +249,11 @@ class ProblemCatalogueTest {
                 StateMistakes.Constants.class,
                 StateMistakes.Once.class);
         assertEquals(List.of(), found);
+    }
+
+    @Test
+    void helpersOfAReplicatedMethodAreNoMistake() {
+        assertEquals(List.of(), problems(Map.of(), ReplicatedMethodMistakes.Sound.class));
     }
 
     @Test
@@ -277,7 +334,7 @@ class ProblemCatalogueTest {
             AnnotatedType<?> annotated = manager.createAnnotatedType(type);
             if (Stereotypes.isReplicated(type)) {
                 replicated.add(annotated);
-            } else if (SubclassFilter.is(annotated)) {
+            } else if (BystanderFilter.is(annotated)) {
                 bystanders.add(annotated);
             }
         }

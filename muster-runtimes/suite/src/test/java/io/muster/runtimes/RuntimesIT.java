@@ -108,6 +108,7 @@ class RuntimesIT {
         start(List.of(two));
         assertEquals("11", two.call("level", "pen"));
         assertEquals("10", one.call("take", "pen"));
+        assertEquals("1 [ink]", two.call("wishes", "-"));
     }
 
     private void start(List<Server> some) throws IOException {
@@ -123,6 +124,8 @@ class RuntimesIT {
         assertEquals("11", two.call("take", "pen"));
         assertEquals("OutOfStock: no ink", two.call("take", "ink"));
         assertEquals("1", two.call("note", "-"));
+        assertEquals("true", one.call("wish", "ink"));
+        assertEquals("1 [ink]", two.call("wishes", "-"));
         assertEquals("1", one.call("constructed", "-"));
         Await.until("the event", TIMEOUT, () -> two.call("events", "-").equals("1"));
     }

@@ -45,6 +45,13 @@ final class ClassModel {
                 .findFirst());
     }
 
+    /** Returns whether a concrete class or one of its supertypes has a {@link Replicated} method. */
+    static boolean hasReplicatedMethod(ClassInfo type) {
+        return !type.isAbstract()
+                && known(() -> type.methods().stream().anyMatch(method -> method.hasAnnotation(Replicated.class)))
+                        .orElse(false);
+    }
+
     private static Optional<ClassInfo> declaration(AnnotationInfo annotation) {
         return known(annotation::declaration);
     }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.MusterNode;
 import io.muster.cdi.ReadOnly;
+import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.cdi.extension.Routed;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
@@ -74,6 +75,9 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
         if (ClassModel.replicated(type).isPresent()) {
             config.addAnnotation(Routed.class);
+        } else if (ClassModel.hasReplicatedMethod(type)) {
+            // The stereotype supplies the scope of a class that declares none.
+            config.addAnnotation(Replicated.class).addAnnotation(Routed.class);
         }
         if (type.name().startsWith(OURS) || ClassModel.usesMuster(type)) {
             keep(config);

@@ -1,26 +1,47 @@
 package io.muster.cdi.extension.model;
 
+import io.muster.Consistency;
+import io.muster.MusterNode;
 import io.muster.cdi.Replicated;
 import jakarta.enterprise.inject.Stereotype;
 import jakarta.enterprise.inject.spi.AnnotatedType;
+import jakarta.enterprise.util.AnnotationLiteral;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds {@link Replicated} on a class, directly or through any number of stereotypes. */
+/** Finds {@link Replicated} on a class: directly, through any number of stereotypes, or implied by a method. */
 public final class Stereotypes {
+    /** The annotation of a class that has {@link Replicated} on methods only. */
+    private static final Replicated IMPLIED = new Defaults();
+
     private Stereotypes() {}
 
     public static boolean isReplicated(Class<?> type) {
-        return !find(List.of(type.getAnnotations()), new HashSet<>()).isEmpty();
+        return !find(List.of(type.getAnnotations()), new HashSet<>()).isEmpty()
+                || (mayBeBean(type) && WriteAnnotations.hasReplicatedMethod(type));
     }
 
     /** Returns the distinct annotations that apply to a type. Its own annotation overrides those of its stereotypes. */
     public static List<Replicated> replicated(AnnotatedType<?> type) {
-        return List.copyOf(find(type.getAnnotations(), new HashSet<>()));
+        Set<Replicated> declared = find(type.getAnnotations(), new HashSet<>());
+        return declared.isEmpty() && mayBeBean(type.getJavaClass()) && WriteAnnotations.hasReplicatedMethod(type)
+                ? List.of(IMPLIED)
+                : List.copyOf(declared);
+    }
+
+    /** An interface or abstract class only passes its methods on. */
+    private static boolean mayBeBean(Class<?> type) {
+        return !Modifier.isAbstract(type.getModifiers()) && !type.isAnonymousClass();
+    }
+
+    /** Returns whether all attributes of an annotation have their default values. */
+    public static boolean hasDefaults(Replicated annotation) {
+        return IMPLIED.equals(annotation);
     }
 
     private static Set<Replicated> find(Collection<Annotation> annotations, Set<Class<?>> seen) {
@@ -37,5 +58,24 @@ public final class Stereotypes {
             }
         }
         return found;
+    }
+
+    private static final class Defaults extends AnnotationLiteral<Replicated> implements Replicated {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String value() {
+            return "";
+        }
+
+        @Override
+        public String group() {
+            return MusterNode.DEFAULT_GROUP;
+        }
+
+        @Override
+        public Consistency[] read() {
+            return new Consistency[0];
+        }
     }
 }

@@ -90,7 +90,8 @@ public final class CallRouter {
         }
         if (!scope.applies() && method instanceof WriteMethod) {
             throw new IllegalStateException("MUSTER-1105 " + method.where()
-                    + " was called inside a read: it would change this replica only. Make the caller a @Write");
+                    + " was called inside a read: it would change this replica only. Make the caller a @Write"
+                    + " or @Replicated method");
         }
     }
 

@@ -8,8 +8,8 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
 import io.muster.cdi.CallOptions;
-import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ public final class WriteInvocation {
             earlier.begin();
             return earlier.failed(failure);
         }
-        return call.getMethod().isAnnotationPresent(Write.class)
+        return WriteAnnotations.isWrite(call.getMethod())
                 ? new WriteInvocation(caller.block(), "", Duration.ZERO).failed(failure)
                 : failure;
     }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.Read;
+import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.Write;
@@ -52,7 +53,7 @@ final class BatchHookReader {
             return " with the wrong signature. Declare void " + method.getName() + "() or void " + method.getName()
                     + "(long first, long last, long term)";
         }
-        boolean otherRole = Stream.of(Write.class, Read.class, Snapshot.class, Restore.class)
+        boolean otherRole = Stream.of(Write.class, Replicated.class, Read.class, Snapshot.class, Restore.class)
                 .anyMatch(role -> table.annotation(method, role) != null);
         return otherRole || Modifier.isPublic(method.getModifiers())
                 ? " that is public or has another role, but only Muster may call it. Make it non-public, without other"

@@ -1,8 +1,14 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.Activity;
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
+import io.muster.cdi.Workflow;
+import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -32,7 +38,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1013, 1015 and 1123). */
+/** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1013, 1015, 1123 and service roles). */
 final class ClassCheck {
     private static final Set<String> FOREIGN_ON_CLASS = Set.of(
             "jakarta.ws.rs.Path",
@@ -79,6 +85,9 @@ final class ClassCheck {
         fields();
         foreignAnnotations();
         callables();
+        if (WriteAnnotations.hasReplicatedMethod(type)) {
+            serviceAnnotations();
+        }
         injections(replicated);
         List<Replicated> declared = Stereotypes.replicated(type);
         if (declared.size() > 1) {
@@ -137,7 +146,10 @@ final class ClassCheck {
                         1003,
                         where,
                         "has the scope @" + scope.getSimpleName()
-                                + ", but a replica lives as long as its node. Remove the annotation");
+                                + ", but a replica lives as long as its node. "
+                                + (WriteAnnotations.hasReplicatedMethod(type)
+                                        ? "Use @ApplicationScoped"
+                                        : "Remove the annotation"));
             }
         }
     }
@@ -197,6 +209,25 @@ final class ClassCheck {
         }
     }
 
+    /** Reports service roles that a replicated bean cannot have. The services look for the annotation on the class. */
+    private void serviceAnnotations() {
+        String moveWrite = " with a @Replicated method. Move that method and its state to another bean";
+        if (type.isAnnotationPresent(ClusterEntity.class)) {
+            problems.error(1646, where, "is an entity" + moveWrite);
+        }
+        if (type.isAnnotationPresent(Workflow.class)) {
+            problems.error(1670, where, "is a workflow" + moveWrite);
+        }
+        for (AnnotatedMethod<?> method : type.getMethods()) {
+            if (method.isAnnotationPresent(Activity.class)) {
+                problems.error(1673, at(method), "is an activity in a replicated bean. Move it to another bean");
+            }
+            if (method.isAnnotationPresent(Job.class)) {
+                problems.error(1676, at(method), "is a job in a replicated bean. Move it to another bean");
+            }
+        }
+    }
+
     private void foreign(Annotation annotation, String at, boolean change) {
         String name = annotation.annotationType().getName();
         if (name.equals(TRANSACTIONAL) && change) {
@@ -229,7 +260,10 @@ final class ClassCheck {
                 }
             }
             for (Annotation annotation : method.getAnnotations()) {
-                foreign(annotation, at(method), method.isAnnotationPresent(io.muster.cdi.Write.class));
+                foreign(
+                        annotation,
+                        at(method),
+                        method.isAnnotationPresent(Write.class) || method.isAnnotationPresent(Replicated.class));
                 String name = annotation.annotationType().getSimpleName();
                 if (FOREIGN_ON_METHOD.contains(name)) {
                     problems.error(

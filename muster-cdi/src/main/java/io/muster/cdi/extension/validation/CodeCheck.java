@@ -1,8 +1,8 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +28,23 @@ final class CodeCheck {
     private final Class<?> javaClass;
     private final MethodTable table;
     private final CodeWalk walk;
-    private final Predicate<Field> injected;
+    private final Set<Field> injected;
+    private final Set<Class<?>> replicated;
     private final Problems problems;
 
-    CodeCheck(Class<?> javaClass, MethodTable table, CodeWalk walk, Predicate<Field> injected, Problems problems) {
+    /**
+     * Prepares the check of one bean.
+     *
+     * @param replicated all replicated classes of the application
+     */
+    CodeCheck(
+            Class<?> javaClass,
+            MethodTable table,
+            CodeWalk walk,
+            Set<Field> injected,
+            Set<Class<?>> replicated,
+            Problems problems) {
+        this.replicated = replicated;
         this.javaClass = javaClass;
         this.table = table;
         this.walk = walk;
@@ -48,7 +60,7 @@ final class CodeCheck {
                 problems.error(
                         1105,
                         table.where(read),
-                        "is a read and " + what + ", which would change one replica only. Make it a @Write");
+                        "is a read and " + what + ", which would change one replica only. " + table.makeWrite(read));
             }
             if (!reach.complete()) {
                 problems.warning(
@@ -77,7 +89,8 @@ final class CodeCheck {
             }
             Method write = writeOf(step);
             if (write != null) {
-                wrong.add("calls the @Write " + step.type().getSimpleName() + "." + write.getName());
+                wrong.add("calls the " + table.writeAnnotation(write) + " "
+                        + step.type().getSimpleName() + "." + write.getName());
             }
         }
         return wrong;
@@ -130,7 +143,7 @@ final class CodeCheck {
         for (Class<?> at = step.type(); at != null && at != Object.class; at = at.getSuperclass()) {
             for (Field field : at.getDeclaredFields()) {
                 if (field.getName().equals(step.use().name())) {
-                    boolean state = !Modifier.isTransient(field.getModifiers()) && !injected.test(field);
+                    boolean state = !Modifier.isTransient(field.getModifiers()) && !injected.contains(field);
                     return state ? at.getSimpleName() + "." + field.getName() : null;
                 }
             }
@@ -146,12 +159,12 @@ final class CodeCheck {
         if (step.type().isAssignableFrom(javaClass)) {
             return find(table.writes().values(), step);
         }
-        if (Stereotypes.isReplicated(step.type())) {
-            Class<?> at = step.type();
+        for (Class<?> receiver : receivers(step.type())) {
+            Class<?> at = receiver;
             while (at != null && at != Object.class) {
                 Method found = find(
                         Arrays.stream(at.getDeclaredMethods())
-                                .filter(method -> method.isAnnotationPresent(Write.class) && !method.isBridge())
+                                .filter(method -> WriteAnnotations.isWrite(method))
                                 .toList(),
                         step);
                 if (found != null) {
@@ -161,6 +174,23 @@ final class CodeCheck {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the replicated classes that a call on a declared type can reach. A field of a supertype holds the plain
+     * instance too. That is checked only for beans with replicated methods, because other beans have always deployed
+     * without the check.
+     */
+    private List<Class<?>> receivers(Class<?> declared) {
+        if (Stereotypes.isReplicated(declared)) {
+            return List.of(declared);
+        }
+        return replicated.stream()
+                .filter(other -> table.hasReplicatedMethod() || WriteAnnotations.hasReplicatedMethod(other))
+                .filter(other -> injected.stream()
+                        .map(Field::getType)
+                        .anyMatch(field -> declared.isAssignableFrom(field) && field.isAssignableFrom(other)))
+                .toList();
     }
 
     private static @Nullable Method find(Iterable<Method> writes, CodeWalk.Step step) {

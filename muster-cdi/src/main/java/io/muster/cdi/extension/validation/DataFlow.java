@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.DeterminismReviewed;
-import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
@@ -89,7 +89,7 @@ final class DataFlow {
     /**
      * Prepares one analysis.
      *
-     * @param entersWrites whether to follow calls of {@code @Write} methods
+     * @param entersWrites whether to follow calls of writes
      */
     DataFlow(Class<?> bean, CodeWalk code, Predicate<Field> injected, boolean entersWrites) {
         this.bean = bean;
@@ -303,7 +303,7 @@ final class DataFlow {
         CallChain caller = context.site().chain();
         AnnotatedElement callee = executable(owner, use.method());
         if (caller.contains(owner, use.method())
-                || (!entersWrites && callee != null && callee.isAnnotationPresent(Write.class))) {
+                || (!entersWrites && callee != null && WriteAnnotations.isWrite(callee))) {
             return Value.NONE;
         }
         CallChain chain = caller.then(context.site().index(), owner, use.method(), isReviewed(owner, use.method()));

@@ -12,6 +12,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
 import jakarta.enterprise.inject.spi.AnnotatedField;
@@ -56,7 +57,7 @@ public final class DeploymentReader {
      * Validates the configuration and all classes.
      *
      * @param types the replicated classes
-     * @param bystanders other classes of the application: subclasses of replicated ones
+     * @param bystanders other classes of the application: subclasses of replicated ones, and classes with writes
      * @return empty if there are problems that stop the deployment
      */
     public Optional<Deployment> read(Collection<AnnotatedType<?>> types, Collection<AnnotatedType<?>> bystanders) {
@@ -84,7 +85,12 @@ public final class DeploymentReader {
         checkNames(beans);
         checkGroups(beans);
         beanKeys.checkBeans(types.stream().map(DeploymentReader::name).toList(), problems);
-        bystanders.forEach(other -> checkBystander(other, types));
+        for (AnnotatedType<?> other : bystanders) {
+            if (!replicated.contains(other.getJavaClass())) {
+                checkBystander(other, types);
+                checkLocalWrites(other, replicated);
+            }
+        }
         return problems.rejection().isPresent()
                 ? Optional.empty()
                 : reading.config().map(config -> new Deployment(config, beans));
@@ -168,7 +174,7 @@ public final class DeploymentReader {
             }
         }
         MethodTable table = new MethodTable(type, problems);
-        CodeCheck check = new CodeCheck(javaClass, table, code, injected::contains, problems);
+        CodeCheck check = new CodeCheck(javaClass, table, code, injected, replicated, problems);
         check.reads();
         Consistency level =
                 annotation.read().length == 0 ? fallback : annotation.read()[0];
@@ -223,6 +229,20 @@ public final class DeploymentReader {
                                     + ": such calls are neither atomic nor deterministic. Call it from outside");
                 }
             }
+        }
+    }
+
+    /** Warns of a class whose writes are local, for example because {@code @Write} replaced its last annotation. */
+    private void checkLocalWrites(AnnotatedType<?> other, Set<Class<?>> replicated) {
+        Class<?> javaClass = other.getJavaClass();
+        if (WriteAnnotations.hasWriteMethod(other)
+                && replicated.stream()
+                        .noneMatch(type -> javaClass.isAssignableFrom(type) || type.isAssignableFrom(javaClass))) {
+            problems.warning(
+                    1127,
+                    javaClass.getSimpleName(),
+                    "has a @Write method but is not a replicated bean, so its state is local. Add @Replicated to the"
+                            + " class or the method");
         }
     }
 

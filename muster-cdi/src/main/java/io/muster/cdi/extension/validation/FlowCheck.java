@@ -38,8 +38,8 @@ final class FlowCheck {
                             1120,
                             table.where(read),
                             "is a read and changes the contents of " + field + " by " + operation
-                                    + ", which would change one replica only. Make it a @Write, or change a"
-                                    + " copy")));
+                                    + ", which would change one replica only. " + table.makeWrite(read)
+                                    + ", or change a copy")));
         }
     }
 

@@ -14,9 +14,11 @@ import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
+import jakarta.enterprise.util.AnnotationLiteral;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * 1110, 1115, 1117, 1201 and 1203 to 1206.
  */
 final class MethodReader {
+    /** The attributes of a write that has only {@code @Replicated}. */
+    private static final Write DEFAULTS = new DefaultWrite();
+
     private final Class<?> javaClass;
     private final MethodTable table;
     private final Codecs codecs;
@@ -94,7 +99,7 @@ final class MethodReader {
     private @Nullable BeanMethod write(Method method, Map<String, Method> ids, List<Class<?>> thrown) {
         Write write = table.annotation(method, Write.class);
         if (write == null) {
-            return null;
+            write = DEFAULTS;
         }
         String where = table.where(method);
         Class<?>[] types = method.getParameterTypes();
@@ -162,8 +167,13 @@ final class MethodReader {
         Duration timeout = timeout(method, where, read == null ? "" : read.timeout());
         Type result = result(method);
         boolean sound = checkReturn(method, where, result);
-        if (isVoid(result)) {
-            problems.warning(1115, where, "is a read that returns nothing. If it changes state, make it a @Write");
+        // A non-public method without a result is usually a helper that validates.
+        if (isVoid(result) && (read != null || Modifier.isPublic(method.getModifiers()))) {
+            problems.warning(
+                    1115,
+                    where,
+                    "is a read that returns nothing. If it changes state, "
+                            + (table.hasReplicatedMethod() ? "annotate it with @Replicated" : "make it a @Write"));
         }
         Invoker invoker = invoker(method, where);
         return sound && invoker != null
@@ -192,7 +202,11 @@ final class MethodReader {
     private void checkAnnotations(Method method, String where) {
         for (Annotation annotation : method.getAnnotations()) {
             if (annotation.annotationType().getSimpleName().equals("Asynchronous")) {
-                problems.warning(1014, where, "is a @Write with @Asynchronous. Return CompletionStage instead");
+                problems.warning(
+                        1014,
+                        where,
+                        "is a " + table.writeAnnotation(method)
+                                + " with @Asynchronous. Return CompletionStage instead");
             }
         }
     }
@@ -329,5 +343,34 @@ final class MethodReader {
 
     private String plain(Method method) {
         return javaClass.getSimpleName() + "." + method.getName();
+    }
+
+    private static final class DefaultWrite extends AnnotationLiteral<Write> implements Write {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String id() {
+            return "";
+        }
+
+        @Override
+        public String[] formerly() {
+            return new String[0];
+        }
+
+        @Override
+        public String timeout() {
+            return "";
+        }
+
+        @Override
+        public boolean forward() {
+            return true;
+        }
+
+        @Override
+        public boolean rollback() {
+            return false;
+        }
     }
 }

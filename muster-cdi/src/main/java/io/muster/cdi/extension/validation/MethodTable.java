@@ -2,11 +2,14 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.Read;
+import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean.Signature;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
@@ -16,6 +19,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the methods of a replicated class as writes, reads or neither. Reports problems 1101 to 1104, 1106 and
- * 1116.
+ * Classifies the methods of a replicated class as writes, reads or neither. Reports problems 1101 to 1104, 1106,
+ * 1116 and 1125.
  */
 public final class MethodTable {
     private static final Set<Signature> OF_OBJECT =
@@ -36,6 +40,7 @@ public final class MethodTable {
 
     private final AnnotatedType<?> type;
     private final Problems problems;
+    private final boolean hasReplicatedMethod;
     private final Map<Method, AnnotatedMethod<?>> seen = new HashMap<>();
     private final Map<Signature, Method> effective = new LinkedHashMap<>();
     private final Map<Signature, Method> writes = new LinkedHashMap<>();
@@ -44,6 +49,7 @@ public final class MethodTable {
     MethodTable(AnnotatedType<?> type, Problems problems) {
         this.type = type;
         this.problems = problems;
+        this.hasReplicatedMethod = WriteAnnotations.hasReplicatedMethod(type);
         for (AnnotatedMethod<?> method : type.getMethods()) {
             seen.put(method.getJavaMember(), method);
         }
@@ -51,7 +57,40 @@ public final class MethodTable {
             collect(at);
         }
         interfacesOf(type.getJavaClass()).forEach(this::checkInterface);
+        if (hasReplicatedMethod) {
+            collectDefaultMethods();
+        }
         effective.forEach(this::assign);
+    }
+
+    /** Returns whether the bean has a {@link Replicated} method. All its business methods are routed then. */
+    boolean hasReplicatedMethod() {
+        return hasReplicatedMethod;
+    }
+
+    boolean isWrite(Method method) {
+        return is(method, Write.class) || is(method, Replicated.class);
+    }
+
+    /** Returns the annotation that makes a method a write, for messages. */
+    String writeAnnotation(Method write) {
+        return is(write, Replicated.class) ? "@Replicated method" : "@Write";
+    }
+
+    /** Returns the remedy for a read that changes the state, in the style of the bean. */
+    String makeWrite(Method read) {
+        if (!hasReplicatedMethod) {
+            return "Make it a @Write";
+        }
+        if (is(read, Read.class)) {
+            return "Replace @Read with @Replicated";
+        }
+        if (read.isDefault()) {
+            return "Override it with @Replicated";
+        }
+        return Modifier.isPublic(read.getModifiers())
+                ? "Annotate it with @Replicated"
+                : "Annotate it with @Replicated, or make it private if only writes call it";
     }
 
     /** Writes in order of declaration, inherited ones behind. */
@@ -59,7 +98,7 @@ public final class MethodTable {
         return writes;
     }
 
-    /** Reads: annotated ones, and public methods without annotation. */
+    /** Reads: annotated ones, and the methods without annotation that are routed. */
     Map<Signature, Method> reads() {
         return reads;
     }
@@ -91,13 +130,15 @@ public final class MethodTable {
             if (method.isBridge() || method.isSynthetic()) {
                 continue;
             }
+            checkAttributes(method);
             if (Modifier.isPrivate(method.getModifiers()) || Modifier.isStatic(method.getModifiers())) {
-                if (is(method, Write.class)) {
+                if (isWrite(method)) {
                     String kind = Modifier.isPrivate(method.getModifiers()) ? "private" : "static";
                     problems.error(
                             1101,
                             where(method),
-                            "is a " + kind + " @Write, which cannot be intercepted. Make it a public instance method");
+                            "is a " + kind + " " + writeAnnotation(method)
+                                    + ", which cannot be intercepted. Make it a public instance method");
                 }
                 continue;
             }
@@ -114,6 +155,29 @@ public final class MethodTable {
                     effective.putIfAbsent(Signature.of(bridge), target);
                 }
             }
+        }
+    }
+
+    /** Adds inherited default methods. They run on the plain instance, where a call of a write would be local. */
+    private void collectDefaultMethods() {
+        Arrays.stream(type.getJavaClass().getMethods())
+                .filter(method -> method.isDefault() && !method.isBridge() && !isWrite(method) && isOwn(method))
+                .sorted(Comparator.comparing(Method::toString))
+                .forEach(method -> effective.putIfAbsent(Signature.of(method), method));
+    }
+
+    private static boolean isOwn(Method method) {
+        return !CodeWalk.isForeign(method.getDeclaringClass().getName());
+    }
+
+    private void checkAttributes(Method method) {
+        Replicated annotation = annotation(method, Replicated.class);
+        if (annotation != null && !Stereotypes.hasDefaults(annotation)) {
+            problems.error(
+                    1125,
+                    where(method),
+                    "sets value, group or read of @Replicated, but they describe the whole bean. Move them to a"
+                            + " @Replicated on the class. For the id of a command, add @Write(id = ..)");
         }
     }
 
@@ -137,27 +201,30 @@ public final class MethodTable {
     }
 
     private void checkOverride(Method overriding, Method overridden) {
-        if (is(overridden, Write.class) && !is(overriding, Write.class)) {
+        if (isWrite(overridden) && !isWrite(overriding)) {
+            String missing = is(overridden, Replicated.class) ? "@Replicated" : "@Write";
             problems.error(
                     1103,
                     where(overriding),
-                    "overrides a @Write of " + overridden.getDeclaringClass().getSimpleName()
-                            + " without @Write. Add @Write, or it would run on one node only");
+                    "overrides a " + writeAnnotation(overridden) + " of "
+                            + overridden.getDeclaringClass().getSimpleName() + " without " + missing + ". Add "
+                            + missing + ", or it would run on one node only");
         }
     }
 
     private void checkInterface(Class<?> type) {
         for (Method method : type.getDeclaredMethods()) {
+            checkAttributes(method);
             Method own = effective.get(Signature.of(method));
             if (own != null) {
                 checkOverride(own, method);
-            } else if (method.isDefault() && !method.isBridge() && is(method, Write.class)) {
+            } else if (method.isDefault() && !method.isBridge() && isWrite(method)) {
                 problems.error(
                         1104,
                         where(method),
-                        "is a @Write in the interface " + type.getSimpleName()
-                                + " that the class does not override, so it is not intercepted. Override it with"
-                                + " @Write");
+                        "is a " + writeAnnotation(method) + " in the interface " + type.getSimpleName()
+                                + " that the class does not override, so it is not intercepted. Override it with "
+                                + (is(method, Replicated.class) ? "@Replicated" : "@Write"));
             }
         }
     }
@@ -183,27 +250,32 @@ public final class MethodTable {
         if (is(method, ApplyBatch.class)) {
             return; // BatchHookReader checks it
         }
-        boolean write = is(method, Write.class);
+        boolean write = isWrite(method);
         boolean read = is(method, Read.class);
         boolean isPublic = Modifier.isPublic(method.getModifiers());
         if (write && read) {
-            problems.error(1106, where(method), "is both @Write and @Read. Keep one");
+            problems.error(
+                    1106,
+                    where(method),
+                    "is both " + (is(method, Replicated.class) ? "@Replicated" : "@Write") + " and @Read. Keep one");
         }
         if (Modifier.isFinal(method.getModifiers())) {
             problems.error(
                     write ? 1101 : 1102,
                     where(method),
-                    "is final" + (write ? " and a @Write" : "")
+                    "is final" + (write ? " and a " + writeAnnotation(method) : "")
                             + ", so callers would run it on a proxy. Remove final, or make it private");
             return;
         }
         if (write && !isPublic) {
             problems.warning(
-                    1116, where(method), "is a @Write that is not public. Make it public if other classes call it");
+                    1116,
+                    where(method),
+                    "is a " + writeAnnotation(method) + " that is not public. Make it public if other classes call it");
         }
         if (write) {
             writes.put(signature, method);
-        } else if (read || (isPublic && !ofContainer(method))) {
+        } else if (read || ((isPublic || (hasReplicatedMethod && isOwn(method))) && !ofContainer(method))) {
             reads.put(signature, method);
         }
     }

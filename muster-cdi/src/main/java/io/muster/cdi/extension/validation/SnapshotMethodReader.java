@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation;
 import io.muster.cdi.Read;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
-import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean.Signature;
@@ -78,9 +77,10 @@ final class SnapshotMethodReader {
             wrong = " with the wrong signature. Declare void " + method.getName() + "(" + parameter.getSimpleName()
                     + ")";
         } else if (Modifier.isPublic(method.getModifiers())
-                || table.annotation(method, Write.class) != null
+                || table.isWrite(method)
                 || table.annotation(method, Read.class) != null) {
-            wrong = " that callers can reach, but only Muster may call it. Make it non-public, without @Write or @Read";
+            wrong = " that callers can reach, but only Muster may call it. Make it non-public, without "
+                    + table.writeAnnotation(method) + " or @Read";
         }
         if (wrong == null) {
             try {

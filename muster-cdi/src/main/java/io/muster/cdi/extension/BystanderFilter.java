@@ -1,13 +1,14 @@
 package io.muster.cdi.extension;
 
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.enterprise.inject.Vetoed;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import java.lang.reflect.Modifier;
 
-/** Selects the subclasses of replicated classes that are not replicated themselves. */
-final class SubclassFilter {
-    private SubclassFilter() {}
+/** Selects the classes that are not replicated, but extend a replicated class or have a write. */
+final class BystanderFilter {
+    private BystanderFilter() {}
 
     /** Returns whether a class must be checked after all replicated classes are known. */
     static boolean is(AnnotatedType<?> type) {
@@ -22,6 +23,6 @@ final class SubclassFilter {
                 return true;
             }
         }
-        return false;
+        return WriteAnnotations.hasWriteMethod(type);
     }
 }
