@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The front end for CDI Lite finds a class that only inherits a replicated method and has no scope. */
+/** The front end for CDI Lite finds classes that only inherit a replicated method and have no scope. */
 @Tag("deep")
 @QuarkusTest
 class LiteReplicatedMethodTest {
@@ -45,11 +45,21 @@ class LiteReplicatedMethodTest {
 
     public static class LogJournal extends BaseJournal {}
 
+    public static class OtherJournal extends BaseJournal {}
+
     @Inject
-    LogJournal journal;
+    LogJournal first;
+
+    @Inject
+    OtherJournal second;
 
     @Test
     void theWriteIsLoggedAndEveryReadReturnsACopy() {
+        check(first);
+        check(second);
+    }
+
+    private static void check(BaseJournal journal) {
         journal.append(null);
         journal.indexes().clear();
         journal.sameIndexes().clear();

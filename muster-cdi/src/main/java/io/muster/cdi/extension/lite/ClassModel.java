@@ -45,11 +45,12 @@ final class ClassModel {
                 .findFirst());
     }
 
-    /** Returns whether a concrete class or one of its supertypes has a {@link Replicated} method. */
+    /** Returns whether a class or one of its supertypes has a {@link Replicated} method. */
     static boolean hasReplicatedMethod(ClassInfo type) {
-        return !type.isAbstract()
-                && known(() -> type.methods().stream().anyMatch(method -> method.hasAnnotation(Replicated.class)))
-                        .orElse(false);
+        return known(() -> type.methods().stream()
+                        .anyMatch(method ->
+                                method.hasAnnotation(Replicated.class) || method.hasAnnotation(ReplicatedMethod.class)))
+                .orElse(false);
     }
 
     private static Optional<ClassInfo> declaration(AnnotationInfo annotation) {

@@ -73,14 +73,26 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         if (type.name().startsWith(OURS)) {
             config.methods().forEach(MusterBuildExtension::deferStart);
         }
+        boolean hasReplicatedMethod = ClassModel.hasReplicatedMethod(type);
+        if (hasReplicatedMethod) {
+            config.methods().forEach(MusterBuildExtension::hideStereotype);
+        }
         if (ClassModel.replicated(type).isPresent()) {
             config.addAnnotation(Routed.class);
-        } else if (ClassModel.hasReplicatedMethod(type)) {
+        } else if (hasReplicatedMethod && !type.isAbstract()) {
             // The stereotype supplies the scope of a class that declares none.
             config.addAnnotation(Replicated.class).addAnnotation(Routed.class);
         }
         if (type.name().startsWith(OURS) || ClassModel.usesMuster(type)) {
             keep(config);
+        }
+    }
+
+    /** The class file keeps the annotation, and the checks at startup read it there. */
+    private static void hideStereotype(MethodConfig method) {
+        if (method.info().hasAnnotation(Replicated.class)) {
+            method.removeAnnotation(annotation -> annotation.name().equals(Replicated.class.getName()));
+            method.addAnnotation(ReplicatedMethod.class);
         }
     }
 
