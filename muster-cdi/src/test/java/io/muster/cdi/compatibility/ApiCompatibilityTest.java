@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.muster.ClusterEvent;
+import io.muster.Preset;
+import io.muster.spi.PeerAuthenticator;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -19,6 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the public API with the signatures of the last release. {@code -Dmuster.api.record=true} adds the current
@@ -45,9 +50,24 @@ class ApiCompatibilityTest {
         released.stream().filter(line -> line.startsWith(TEMPORAL)).forEach(current::add);
         assertEquals(List.of(), ApiSignatures.breaks(released, current));
         if (Boolean.getBoolean("muster.api.record")) {
+            current.addAll(announcements(released, current));
             Files.write(RELEASED, current);
         }
         assertTrue(released.size() > 1_000, "signatures in " + RELEASED + ": " + released.size());
+    }
+
+    /** An announcement counts only in the first release of a type, because earlier programs have not seen it. */
+    private static List<String> announcements(List<String> released, Set<String> current) throws IOException {
+        List<String> lines = new ArrayList<>(released);
+        lines.removeIf(line -> !line.endsWith(ApiSignatures.MAY_GAIN_CASES));
+        Set<String> added = ApiSignatures.typesWithCases(current);
+        added.removeAll(ApiSignatures.typesWithCases(released));
+        for (String type : added) {
+            if (ApiJavadoc.announcesCases(type)) {
+                lines.add(type + ApiSignatures.MAY_GAIN_CASES);
+            }
+        }
+        return lines;
     }
 
     @Test
@@ -101,6 +121,34 @@ class ApiCompatibilityTest {
         assertEquals(
                 List.of("new abstract member, give it a default: T requires b()"),
                 ApiSignatures.breaks(released, grown));
+    }
+
+    @Test
+    void aNewComponentIsABreak() {
+        assertEquals(
+                List.of("record patterns need exactly: R components [a]"),
+                ApiSignatures.breaks(List.of("R components [a]"), Set.of("R components [a, b]")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Preset.class, PeerAuthenticator.Verdict.class})
+    void aNewCaseIsABreakUnlessTheReleaseAnnouncedIt(Class<?> type) {
+        SortedSet<String> current = ApiSignatures.of(List.of(type));
+        String added = current.tailSet(type.getName() + ApiSignatures.CASE).first();
+        List<String> released = new ArrayList<>(current);
+        released.remove(added);
+        assertEquals(
+                List.of("new case that the released Javadoc did not announce: " + added),
+                ApiSignatures.breaks(released, current));
+        released.add(type.getName() + ApiSignatures.MAY_GAIN_CASES);
+        assertEquals(List.of(), ApiSignatures.breaks(released, current));
+    }
+
+    @Test
+    void onlyTheFirstReleaseOfATypeRecordsItsAnnouncement() throws IOException {
+        SortedSet<String> current = ApiSignatures.of(List.of(ClusterEvent.class, Preset.class));
+        assertEquals(List.of("io.muster.ClusterEvent may gain cases"), announcements(List.of(), current));
+        assertEquals(List.of(), announcements(List.copyOf(current), current));
     }
 
     private static List<Class<?>> roots() throws IOException {

@@ -32,6 +32,13 @@ final class ApiSignatures {
     /** Starts the fact that implementations of a type must provide a member. */
     static final String REQUIRES = " requires ";
 
+    /** Starts the fact that an exhaustive switch over a type handles a constant or a subtype. */
+    static final String CASE = " case ";
+
+    /** The fact that the Javadoc of a type has announced further cases since its first release. */
+    static final String MAY_GAIN_CASES = " may gain cases";
+
+    private static final String COMPONENTS = " components [";
     private static final Pattern OWN_TYPE = Pattern.compile("io\\.muster\\.[\\w.$]*\\w");
 
     private final SortedSet<String> lines = new TreeSet<>();
@@ -52,24 +59,37 @@ final class ApiSignatures {
         return api.lines;
     }
 
-    /** Returns the released facts that no longer hold, and the new members that existing implementations lack. */
+    /** Returns the released facts that no longer hold, and the additions with which released programs would break. */
     static List<String> breaks(Collection<String> released, Set<String> current) {
         List<String> breaks = new ArrayList<>();
         Set<String> known = new HashSet<>(released);
-        released.stream()
-                .filter(line -> !current.contains(line) && !line.contains(REQUIRES) && !hasGrown(line, current))
-                .forEach(line -> breaks.add("removed or changed: " + line));
-        current.stream()
-                .filter(line -> line.contains(REQUIRES) && !known.contains(line))
-                .filter(line -> known.contains(typeOf(line) + " is extensible"))
-                .forEach(line -> breaks.add("new abstract member, give it a default: " + line));
+        for (String line : released) {
+            if (!current.contains(line) && !line.contains(REQUIRES) && !line.endsWith(MAY_GAIN_CASES)) {
+                breaks.add(
+                        (line.contains(COMPONENTS) ? "record patterns need exactly: " : "removed or changed: ") + line);
+            }
+        }
+        Set<String> switchable = typesWithCases(released);
+        for (String line : current) {
+            String type = typeOf(line);
+            if (known.contains(line)) {
+                continue;
+            }
+            if (line.contains(REQUIRES) && known.contains(type + " is extensible")) {
+                breaks.add("new abstract member, give it a default: " + line);
+            } else if (line.contains(CASE) && switchable.contains(type) && !known.contains(type + MAY_GAIN_CASES)) {
+                breaks.add("new case that the released Javadoc did not announce: " + line);
+            }
+        }
         return breaks;
     }
 
-    /** A record may gain components at its end. Its former constructor has a line of its own, so it must stay. */
-    private static boolean hasGrown(String line, Set<String> current) {
-        String start = line.substring(0, line.length() - 1) + ", ";
-        return line.contains(" components [") && current.stream().anyMatch(now -> now.startsWith(start));
+    /** Returns the names of the enums and sealed types over which a program can switch without a default. */
+    static Set<String> typesWithCases(Collection<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith(CASE, line.indexOf(' ')))
+                .map(ApiSignatures::typeOf)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     static String typeOf(String line) {
@@ -105,6 +125,7 @@ final class ApiSignatures {
                                     .map(each -> each.getName())
                                     .toList());
         }
+        describeCases(type);
         if (type.isAnnotation()) {
             describeAnnotation(type);
         }
@@ -115,6 +136,20 @@ final class ApiSignatures {
             }
         }
         pending.addAll(List.of(type.getDeclaredClasses()));
+    }
+
+    /** A switch over a sealed type that has a hidden subtype needs a default, so that type has no cases. */
+    private void describeCases(Class<?> type) {
+        if (type.isEnum()) {
+            Arrays.stream(type.getFields())
+                    .filter(Field::isEnumConstant)
+                    .forEach(constant -> lines.add(type.getName() + CASE + constant.getName()));
+        } else if (type.isSealed()) {
+            List<Class<?>> subtypes = List.of(type.getPermittedSubclasses());
+            if (subtypes.stream().allMatch(subtype -> isVisible(subtype.getModifiers()))) {
+                subtypes.forEach(subtype -> add(type, "case " + subtype.getName()));
+            }
+        }
     }
 
     /** A program depends on the defaults that it leaves out, and on the places where it uses the annotation. */
