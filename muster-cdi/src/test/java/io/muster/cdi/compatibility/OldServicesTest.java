@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Isolated("sets the clock of every node in the JVM")
 class OldServicesTest {
     private final ReleasedCode code = new ReleasedCode(false);
+    private final ReleasedLevel3 level3 = new ReleasedLevel3(false);
     private final Properties facts = new Properties();
     private Services node;
 
@@ -74,10 +75,16 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/log.zip, false", "f885d297/snapshots.zip, true"})
+    @CsvSource({
+        "f885d297/log.zip, false",
+        "f885d297/snapshots.zip, true",
+        "674c547d/log.zip, false",
+        "674c547d/snapshots.zip, true",
+        "674c547d/compressed.zip, true"
+    })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
-        try (ReleasedCluster cluster = new ReleasedCluster(root, ReleasedCluster.NODES)) {
+        try (ReleasedCluster cluster = new ReleasedCluster(root, ReleasedCluster.NODES, Map.of())) {
             cluster.awaitLeaders();
             awaitEqual(facts.getProperty("placement"), cluster::placement);
             for (Services each : cluster.nodes()) {
@@ -92,20 +99,23 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource("f885d297/backup.zip")
+    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip", "674c547d/encrypted-backup.zip"})
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
         try (InputStream in = Files.newInputStream(root.resolve(ServicesRecorder.BACKUP))) {
             DataDirectory.at(root.resolve("n1")).restore(in);
         }
-        try (ReleasedCluster cluster = new ReleasedCluster(root, 1)) {
+        Path keys = root.resolve(ServicesRecorder.KEYS);
+        Map<String, String> properties =
+                Files.exists(keys) ? Map.of("muster.backup.key-file", keys.toString()) : Map.of();
+        try (ReleasedCluster cluster = new ReleasedCluster(root, 1, properties)) {
             cluster.awaitLeaders();
             finish(cluster, true);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/log.zip", "f885d297/snapshots.zip"})
+    @CsvSource({"f885d297/log.zip", "f885d297/snapshots.zip", "674c547d/log.zip", "674c547d/snapshots.zip"})
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
         try (Container container = ReleasedStream.start(root)) {
@@ -130,6 +140,10 @@ class OldServicesTest {
 
     private void finish(ReleasedCluster cluster, boolean restored) throws Exception {
         node = cluster.first();
+        boolean hasLevel3 = facts.containsKey("level");
+        if (hasLevel3) {
+            level3.checkStored(cluster);
+        }
         checkLocks();
         checkCollections(node.collections());
         checkTopic(node.topics().durable("notes", Note.class), restored);
@@ -140,6 +154,7 @@ class OldServicesTest {
         assertEquals(List.of("ann"), accountsWith(StoredMessage.State.DELAYED));
         assertEquals(List.of("bob"), accountsWith(StoredMessage.State.DEAD));
         cluster.nodes().forEach(code::register);
+        cluster.nodes().forEach(level3::register);
         assertEquals(List.of(), node.workflows().verify());
 
         advanceTo(START.plus(Duration.ofHours(2)));
@@ -154,6 +169,9 @@ class OldServicesTest {
                         node.collections().map("map", String.class, Note.class).keySet()));
         awaitEqual(Set.of(3, 5), () -> Set.copyOf(node.collections().set("set", Integer.class)));
         checkEffects(restored);
+        if (hasLevel3) {
+            level3.finish(node);
+        }
     }
 
     /** Log time follows only when a leader has heard the new time from the other voters. */
@@ -303,7 +321,7 @@ class OldServicesTest {
         }
     }
 
-    private static <T> void awaitEqual(T expected, Supplier<T> actual) {
+    static <T> void awaitEqual(T expected, Supplier<T> actual) {
         try {
             Await.until("the value is " + expected, TIMEOUT, () -> expected.equals(actual.get()));
         } catch (AssertionError late) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,7 +26,7 @@ final class ReleasedCluster implements AutoCloseable {
     private final List<FreePort> ports;
     private final List<Services> nodes = new ArrayList<>();
 
-    ReleasedCluster(Path root, int size) {
+    ReleasedCluster(Path root, int size, Map<String, String> properties) {
         ports = Stream.generate(FreePort::lease).limit(size).toList();
         StringJoiner peers = new StringJoiner(",");
         for (int i = 0; i < size; i++) {
@@ -39,6 +40,7 @@ final class ReleasedCluster implements AutoCloseable {
                         .port(ports.get(i).number())
                         .peers(peers.toString())
                         .dataDirectory(root.resolve(id));
+                properties.forEach(node::property);
                 nodes.add(Services.start(node, Service.values()));
             }
         } catch (RuntimeException e) {

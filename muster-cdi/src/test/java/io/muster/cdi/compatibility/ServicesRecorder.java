@@ -47,6 +47,10 @@ public final class ServicesRecorder {
     static final String FACTS = "facts.properties";
 
     static final String BACKUP = "services.backup";
+
+    /** The file with the key of an encrypted backup, in the archive of that backup. */
+    static final String KEYS = "backup.keys";
+
     static final Retention RETENTION = new Retention(Duration.ofDays(2), 1 << 20, Retention.Policy.TRIM);
 
     /** The state in which the recording leaves each workflow. The key is also the input. */
@@ -65,12 +69,13 @@ public final class ServicesRecorder {
             Map.entry("terminated", WorkflowState.TERMINATED));
 
     private final ReleasedCode code = new ReleasedCode(true);
+    private final ReleasedLevel3 level3 = new ReleasedLevel3(true);
     private final Properties facts = new Properties();
     private final ReleasedCluster cluster;
     private final Services node;
 
-    private ServicesRecorder(Path root) {
-        cluster = new ReleasedCluster(root, ReleasedCluster.NODES);
+    private ServicesRecorder(Path root, Map<String, String> properties) {
+        cluster = new ReleasedCluster(root, ReleasedCluster.NODES, properties);
         node = cluster.first();
     }
 
@@ -80,7 +85,7 @@ public final class ServicesRecorder {
             recordAndHalt(Path.of(arguments[0]), arguments[1]);
         }
         Path work = Files.createTempDirectory("muster-recording");
-        for (String form : List.of("log", "snapshots")) {
+        for (String form : List.of("log", "snapshots", "compressed")) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -96,7 +101,7 @@ public final class ServicesRecorder {
                 throw new IllegalStateException("the recording '" + form + "' failed: see its output above");
             }
         }
-        for (String form : List.of("log", "snapshots", "backup")) {
+        for (String form : List.of("log", "snapshots", "backup", "compressed", "encrypted-backup")) {
             Archives.pack(work.resolve(form), Path.of(arguments[0], form + ".zip"));
         }
     }
@@ -108,16 +113,27 @@ public final class ServicesRecorder {
         });
         ShiftedClock.set(START);
         Path root = work.resolve(form);
-        boolean snapshots = form.equals("snapshots");
+        boolean snapshots = !form.equals("log");
+        boolean compressed = form.equals("compressed");
+        Path backup = Files.createDirectories(work.resolve(compressed ? "encrypted-backup" : "backup"));
         recordStream(root, snapshots);
-        ServicesRecorder recorder = new ServicesRecorder(root);
+        ServicesRecorder recorder = new ServicesRecorder(root, compressed ? compression(backup) : Map.of());
         recorder.record();
         if (snapshots) {
-            recorder.backUp(Files.createDirectories(work.resolve("backup")));
+            recorder.backUp(backup);
             recorder.cluster.nodes().forEach(each -> snapshot(each.node()));
         }
         recorder.saveFacts(root);
         Runtime.getRuntime().halt(0);
+    }
+
+    /** Returns the properties that compress snapshots and backups, and encrypt backups with a key in a directory. */
+    private static Map<String, String> compression(Path directory) throws IOException {
+        Path keys = Files.writeString(directory.resolve(KEYS), "0123456789abcdef".repeat(4) + "\n");
+        return Map.of(
+                "muster.snapshot.compression", "3",
+                "muster.backup.compression", "3",
+                "muster.backup.key-file", keys.toString());
     }
 
     private static void recordStream(Path root, boolean snapshots) {
@@ -138,6 +154,7 @@ public final class ServicesRecorder {
 
     private void record() throws Exception {
         cluster.nodes().forEach(code::register);
+        cluster.nodes().forEach(level3::register);
         cluster.awaitLeaders();
         await("placement is settled", () -> node.sharding().placement().settled());
         // A leader that moves interrupts the blocked calls.
@@ -154,6 +171,8 @@ public final class ServicesRecorder {
         recordSchedules();
         recordEntities(ReleasedCode.accounts(node));
         recordWorkflows(node.workflows());
+        level3.record(cluster);
+        facts.put("level", "3");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());

@@ -1,0 +1,67 @@
+package io.muster.service.internal.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.muster.service.compatibility.ReleasedTables;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.sql.SqlOperation.Mode;
+import io.muster.service.internal.sql.SqlSteps.Committed;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs SQL steps on the tables {@code muster_effect} and {@code muster_fence} as a release left them. */
+class OldEffectsTest {
+    private static final long TOKEN = 7;
+    private static final Bytes THEN = Bytes.of(new byte[] {1});
+    private static final Bytes NOW = Bytes.of(new byte[] {2});
+
+    private DataSource database;
+    private JdbcSteps steps;
+
+    @BeforeEach
+    void open() throws SQLException {
+        JdbcStepsTest setup = new JdbcStepsTest();
+        database = setup.newDatabase();
+        steps = setup.node(database);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "674c547d")
+    void committedStepsKeepTheirOutcomesAndTheFenceHolds(String release) throws IOException, SQLException {
+        try (Connection connection = database.getConnection()) {
+            ReleasedTables.load(connection, release, "effects");
+        }
+        assertInstanceOf(SqlSteps.Fenced.class, run(TOKEN - 1, "new", "book", Mode.CHECKED, NOW));
+        for (Mode mode : Mode.values()) {
+            assertEquals(new Committed(THEN), run(TOKEN + 1, mode.name(), "book", mode, NOW), mode::name);
+        }
+        assertInstanceOf(SqlSteps.Foreign.class, run(TOKEN + 1, "CHECKED", "refund", Mode.CHECKED, NOW));
+        assertEquals(new Committed(NOW), run(TOKEN + 1, "new", "book", Mode.CHECKED, NOW));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = ReleasedTables.RECORD, matches = ".+")
+    void record() throws IOException, SQLException {
+        for (Mode mode : Mode.values()) {
+            assertEquals(new Committed(THEN), run(TOKEN, mode.name(), "book", mode, THEN));
+        }
+        try (Connection connection = database.getConnection()) {
+            ReleasedTables.record(connection, "effects");
+        }
+    }
+
+    private SqlSteps.Result run(long token, String key, String method, Mode mode, Bytes outcome) {
+        SqlOperation operation =
+                new SqlOperation(SqlOperation.digest(method), SqlOperation.digest("input"), 3, 0, mode);
+        return steps.run(
+                new SqlSteps.Step("shard", token, key, JdbcStepsTest.LONG, operation, false), connection -> outcome);
+    }
+}
