@@ -93,6 +93,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.helidon.microprofile.scheduling</groupId>
       <artifactId>helidon-microprofile-scheduling</artifactId>
       <version>${helidon-scheduling.version}</version>

@@ -30,13 +30,13 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades three processes from the last release to this build, one at a time, under orders, deposits and locks. */
+/** Upgrades three processes from a release to this build, one at a time, under orders, deposits and locks. */
 @Tag("deep")
 class UpgradeIT {
-    private static final String RELEASE = "f885d297";
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -57,9 +57,10 @@ class UpgradeIT {
 
     private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
 
-    @Test
-    void everyAcknowledgedCallTakesEffectOnce() throws Exception {
-        Path released = ReleasedExample.jar(RELEASE);
+    @ParameterizedTest
+    @ValueSource(strings = {"674c547d", "f885d297"})
+    void everyAcknowledgedCallTakesEffectOnce(String release) throws Exception {
+        Path released = ReleasedExample.jar(release);
         for (String id : List.of("n1", "n2", "n3")) {
             install(id, released);
         }
