@@ -99,6 +99,16 @@ class OldHistoriesTest {
                     f885d297/failure         | [undo second #1, undo first #1]
                     f885d297/continue-before | []
                     f885d297/continue        | [note 7]
+                    674c547d/retry           | [flaky #2]
+                    674c547d/timers          | [no signal]
+                    674c547d/signals         | [go7]
+                    674c547d/children        | [child #1]
+                    674c547d/children-child  | [child #1]
+                    674c547d/any             | [quick #1]
+                    674c547d/cancel          | [undo second #1, undo first #1]
+                    674c547d/failure         | [undo second #1, undo first #1]
+                    674c547d/continue-before | []
+                    674c547d/continue        | [note 7]
                     """)
     void aRecordedHistoryReplays(String name, String seen) throws Exception {
         // The SDK's own reader needs a further library.
