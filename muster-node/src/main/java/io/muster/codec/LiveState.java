@@ -87,31 +87,50 @@ public final class LiveState {
         fill(in);
     }
 
-    /** Restores the initial state of the object. */
-    public void reset() {
-        fill(new Unpacker(blank));
+    /** Skips what {@link #write} wrote for a class that no longer exists, and reports its values to {@link Losses}. */
+    public static void skip(Unpacker in, String owner) {
+        for (String id : ids(in)) {
+            Losses.skip(in, owner + "." + name(id));
+        }
     }
 
-    private void fill(Unpacker in) {
+    private static List<String> ids(Unpacker in) {
         List<String> ids = new ArrayList<>();
         int count = in.array();
         in.end();
         for (int i = 0; i < count; i++) {
             ids.add(in.string());
         }
-        if (new HashSet<>(ids).size() < count) {
+        return ids;
+    }
+
+    /** Restores the initial state of the object. */
+    public void reset() {
+        fill(new Unpacker(blank));
+    }
+
+    private void fill(Unpacker in) {
+        List<String> ids = ids(in);
+        if (new HashSet<>(ids).size() < ids.size()) {
             throw in.malformed("a field occurs twice: " + ids);
         }
         in.beExact();
         int[] places = places(ids);
         checkComplete(in, ids, places);
-        for (int place : places) {
+        for (int i = 0; i < places.length; i++) {
+            int place = places[i];
             if (place == NONE) {
-                in.skip();
+                removed.skip(in, removedName(ids.get(i)));
             } else {
                 fields.get(place).read(in, instance, initial[place]);
             }
         }
+    }
+
+    /** Returns the name of a stored field that the class lacks, qualified if the class has another of that name. */
+    private String removedName(String id) {
+        String name = name(id);
+        return fields.stream().anyMatch(field -> field.names().accepted().contains(name)) ? id : name;
     }
 
     private void checkComplete(Unpacker in, List<String> ids, int[] places) {
@@ -119,10 +138,7 @@ public final class LiveState {
         boolean[] seen = new boolean[fields.size()];
         for (int i = 0; i < places.length; i++) {
             if (places[i] == NONE) {
-                String name = name(ids.get(i));
-                boolean ambiguous = fields.stream()
-                        .anyMatch(field -> field.names().accepted().contains(name));
-                removed.collect(ambiguous ? ids.get(i) : name, unknown);
+                removed.collect(removedName(ids.get(i)), unknown);
             } else if (seen[places[i]]) {
                 throw in.malformed("two stored fields belong to "
                         + fields.get(places[i]).names().current() + ": " + ids

@@ -188,8 +188,10 @@ final class Members {
                 if (removed != null && name != null) {
                     unknown = unknown == null ? new ArrayList<>() : unknown;
                     removed.collect(name, unknown);
+                    removed.skip(in, name);
+                } else {
+                    in.skip();
                 }
-                in.skip();
             } else if (seen[index]) {
                 throw in.malformed(owner + "." + list[index].name() + " occurs twice");
             } else {

@@ -48,6 +48,17 @@ final class RemovedMembers {
     }
 
     /**
+     * Skips the value of a stored field that the class lacks, and reports it to {@link Losses} unless it is dropped.
+     */
+    void skip(Unpacker in, String name) {
+        if (dropped.contains(name) || Losses.current() == null) {
+            in.skip();
+        } else {
+            Losses.skip(in, owner + "." + printable(name));
+        }
+    }
+
+    /**
      * Warns about stored fields that the class no longer has. If the class also has fields that the data lacks, rejects
      * the data instead, because a field may have been renamed.
      *
@@ -56,7 +67,8 @@ final class RemovedMembers {
      * @throws MalformedValueException if neither list is empty
      */
     void check(Unpacker in, List<String> unknown, List<String> added) {
-        if (!unknown.isEmpty() && !added.isEmpty()) {
+        Losses losses = Losses.current();
+        if (!unknown.isEmpty() && !added.isEmpty() && (losses == null || !losses.acceptsRenames())) {
             String first = unknown.getFirst();
             throw in.malformed("the stored data has " + String.join(", ", unknown) + ", which " + owner
                     + " lacks, and lacks " + String.join(", ", added) + ", which " + owner + " has. If " + first
@@ -64,7 +76,7 @@ final class RemovedMembers {
                     + ". To discard its values, add @Dropped(\"" + first + "\") to " + owner);
         }
         for (String name : unknown) {
-            if (warned.size() < NAMES_MAX && warned.add(name)) {
+            if (losses == null && warned.size() < NAMES_MAX && warned.add(name)) {
                 LOG.log(
                         Logger.Level.WARNING,
                         "the stored data has " + name + ", which " + owner + " lacks; its values are discarded. If"
