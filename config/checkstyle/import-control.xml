@@ -94,8 +94,12 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
+  <subpackage name="release">
+    <allow pkg="io.muster.(raft|spi|codec|config)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|codec|release)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -180,6 +184,10 @@
       <allow pkg="io.muster.node.(env|peer|call|storage|divergence|state|membership|loop|client|groups)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="release">
+      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|state|membership|loop|client|groups|release)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="bootstrap">
       <allow pkg="io.muster.node.(env|peer|storage|bootstrap)" regex="true"/>
       <disallow pkg="io.muster.node"/>
@@ -203,7 +211,7 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="http">
       <allow pkg="com.sun.net.httpserver"/>
@@ -227,7 +235,7 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="extension">

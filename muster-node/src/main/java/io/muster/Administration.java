@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the membership, the leaders and the groups of the cluster. Any member accepts these calls; the leader
@@ -319,4 +322,95 @@ public interface Administration {
      * @param json its fields as a JSON object, with {@link Sensitive} values masked
      */
     record StateExcerpt(long appliedIndex, String json) {}
+
+    /**
+     * Returns the releases of the application in a group, without blocking.
+     *
+     * @param group the group name
+     * @return the status; empty unless {@code muster.release} covers the group, and on a witness
+     * @throws GroupException if there is no such group
+     */
+    default Optional<ReleaseStatus> release(String group) {
+        return Optional.empty();
+    }
+
+    /**
+     * Lets a switch between releases begin that waits because its pause may outlast {@code muster.write.timeout}. This
+     * method does not wait for the switch.
+     *
+     * @param group the group name
+     * @param timeout the maximum time to wait
+     * @throws ServiceException if no switch is due
+     */
+    default void switchRelease(String group, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
+    }
+
+    /**
+     * Lets a release take the state although it has no place for some stored values, which the switch then discards.
+     * {@link ReleaseStatus#warning} names them. Take a backup first.
+     *
+     * @param group the group name
+     * @param timeout the maximum time to wait
+     * @throws ServiceException if no release has failed its trial for that reason
+     */
+    default void acceptLoss(String group, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
+    }
+
+    /**
+     * Ends a switch that waits for a node of the active release. This node applies the writes after its snapshot with
+     * its own code, so their effects may differ from what their callers were told. It drops those that it does not
+     * know.
+     *
+     * @param group the group name
+     * @param dryRun whether only to list the writes
+     * @param timeout the maximum time to wait
+     * @return how often each write is applied again, by its name
+     * @throws ServiceException if no switch waits, or if this node does not run the next release
+     */
+    default SortedMap<String, Long> forceRelease(String group, boolean dryRun, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
+    }
+
+    /**
+     * The releases of the application in one group, as far as one node has applied the log. A release is the code of
+     * the group's state, and is named by a hash of it. Only nodes that run the active release apply writes.
+     *
+     * @param group the name of the group
+     * @param active the active release, or null until the first one has opened
+     * @param openedIndex the log index at which it opened, or 0
+     * @param next the release to which a switch is due or under way, or null
+     * @param progress what a switch that is under way does now, in words; null unless writes are paused for one
+     * @param warning what needs an operator, with its error code and the command that ends the wait; or null
+     * @param nodes the members that keep state, ordered by id
+     */
+    record ReleaseStatus(
+            String group,
+            @Nullable String active,
+            long openedIndex,
+            @Nullable String next,
+            @Nullable String progress,
+            @Nullable String warning,
+            List<Node> nodes) {
+
+        /**
+         * The release of one member. A member that is down is shown as it last ran.
+         *
+         * @param id the node id
+         * @param release its release, or null if it has not logged one
+         * @param standby whether it runs another release than the active one, and so sends its calls to other nodes
+         * @param problem why its release cannot take the state, or null
+         */
+        public record Node(
+                String id,
+                @Nullable String release,
+                boolean standby,
+                @Nullable String problem) {}
+
+        /** Creates an instance with an unmodifiable copy of {@code nodes}. */
+        public ReleaseStatus {
+            nodes = List.copyOf(nodes);
+        }
+    }
 }

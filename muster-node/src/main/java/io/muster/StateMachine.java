@@ -91,4 +91,17 @@ public interface StateMachine<C, R extends @Nullable Object> {
     default @Nullable Consumer<SnapshotOut> freeze() {
         return null;
     }
+
+    /**
+     * Names the version of this state machine's code, which lets {@code muster.release} cover its group. Only nodes
+     * with the same name, and the same class files of the state machine and its types, then apply commands. Change the
+     * name whenever other code that {@link #apply} calls has changed; the version of your build will do.
+     *
+     * <p>A node with other code runs each query on a copy of the state, and refuses queries if that exceeds 4 MiB.
+     *
+     * @return the name; null by default, so that the effect of a command must never change
+     */
+    default @Nullable String codeVersion() {
+        return null;
+    }
 }

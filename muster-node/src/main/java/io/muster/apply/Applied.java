@@ -30,7 +30,11 @@ public final class Applied {
         /** The log entry ran no command, as with a no-op or configuration entry. */
         NOTHING(7),
         /** The command was not applied because no version of the application could decode its bytes. */
-        REJECTED(8);
+        REJECTED(8),
+        /** The entry was skipped, because the group was switching to another release. The call may be repeated. */
+        PAUSED(9),
+        /** The command was not applied, because the active release does not know all of it. The result says what. */
+        UNSUPPORTED(10);
 
         private final int code;
 

@@ -2,8 +2,11 @@ package io.muster.apply;
 
 import io.muster.CommandId;
 import io.muster.WriteOptions;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Unpacker;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
+import io.muster.release.ReleaseEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *        then the bytes of the command, to the end; with bit 1 several, see {@link BulkFormat}
  * </pre>
  *
+ * <p>A SESSION entry with operation 2 holds a {@link ReleaseEntry} from byte 10 on.
+ *
  * <p>The caller's node creates the envelope without a time; the leader stamps it just before it proposes. The
  * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
  * records.
@@ -61,6 +66,7 @@ public final class Envelope {
     private static final byte WITH_KEY = 1;
     private static final byte BULK = 2;
     private static final byte OPEN = 1;
+    private static final byte RELEASE = 2;
 
     private Envelope() {}
 
@@ -221,7 +227,10 @@ public final class Envelope {
             case COMMAND -> {
                 var unused = commands(envelope);
             }
-            case SESSION -> decodeSession(Payload.wrap(envelope));
+            case SESSION -> {
+                Payload payload = Payload.wrap(envelope);
+                var unused = isRelease(payload) ? decodeRelease(payload) : decodeSession(payload);
+            }
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
     }
@@ -283,6 +292,40 @@ public final class Envelope {
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
         return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0);
+    }
+
+    /** Creates the payload of a SESSION log entry that holds a release entry. It has no timestamp yet. */
+    public static byte[] release(ReleaseEntry entry) {
+        byte[] body = entry.encode();
+        return ByteBuffer.allocate(SESSION + body.length)
+                .putLong(0)
+                .put(CURRENT)
+                .put(RELEASE)
+                .put(body)
+                .array();
+    }
+
+    /** Returns whether the payload of a SESSION log entry holds a release entry. */
+    public static boolean isRelease(Payload envelope) {
+        return envelope.size() > FLAGS && envelope.asBuffer().get(FLAGS) == RELEASE;
+    }
+
+    /**
+     * Returns the release entry in the payload of a SESSION log entry.
+     *
+     * @throws MalformedEnvelopeException if the envelope is invalid
+     */
+    public static ReleaseEntry decodeRelease(Payload envelope) {
+        head(envelope.asBuffer(), SESSION);
+        try {
+            return ReleaseEntry.decode(new Unpacker(envelope.toArray(), SESSION, envelope.size() - SESSION));
+        } catch (MalformedValueException e) {
+            throw new MalformedEnvelopeException(e.getMessage() + "; written by a newer version? upgrade this node");
+        }
+    }
+
+    static long millis(Payload envelope) {
+        return envelope.asBuffer().getLong(TIME);
     }
 
     static Open decodeSession(Payload payload) {

@@ -2,15 +2,20 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
+import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.codec.Packer;
 import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
 import io.muster.raft.Invariant;
+import io.muster.release.LocalRelease;
+import io.muster.release.Switch;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +47,10 @@ public final class ReplicatedState {
     private final String name;
     private final long groupSeed;
     private final CommandHandler handler;
-    final Sessions sessions;
-    final IdempotencyKeys keys;
+    private final ApplyLimits limits;
+    private final ReleaseTracker releases;
+    Sessions sessions;
+    IdempotencyKeys keys;
 
     private long applied;
     private long logMillis;
@@ -67,6 +74,13 @@ public final class ReplicatedState {
 
     /** Creates an empty state with the given deduplication limits, which must be the same on all replicas. */
     public ReplicatedState(String group, CommandHandler handler, ApplyLimits limits) {
+        this(group, handler, limits, null);
+    }
+
+    /** Creates an empty state of a node that runs the release {@code local}, or that takes no part in releases. */
+    public ReplicatedState(String group, CommandHandler handler, ApplyLimits limits, @Nullable LocalRelease local) {
+        this.limits = limits;
+        this.releases = new ReleaseTracker(this, local);
         this.group = group;
         this.name = group.substring(0, group.indexOf(SUFFIX) < 0 ? group.length() : group.indexOf(SUFFIX));
         this.groupSeed = Fingerprint.of(group);
@@ -86,22 +100,73 @@ public final class ReplicatedState {
      */
     public static ReplicatedState load(String group, CommandHandler handler, ApplyLimits limits, InputStream in)
             throws IOException {
-        ReplicatedState state = new ReplicatedState(group, handler, limits);
+        return new ReplicatedState(group, handler, limits).load(in);
+    }
+
+    /**
+     * Restores this new state from a snapshot, like {@link #load(String, CommandHandler, ApplyLimits, InputStream)}. If
+     * the snapshot is of another release, the result is on standby.
+     */
+    public ReplicatedState load(InputStream in) throws IOException {
         StateFormat.Reader reader = new StateFormat.Reader(in);
+        loadHead(reader);
+        releases.loadRest(reader, applied);
+        return this;
+    }
+
+    void loadHead(StateFormat.Reader reader) throws IOException {
+        reader.optionalSection("release", releases::read);
         reader.section("log", log -> {
             String found = log.string();
             if (!found.equals(group)) {
                 throw new IllegalStateException("the state belongs to group " + found + ", not to " + group);
             }
-            state.applied = log.integer();
-            state.logMillis = log.integer();
-            state.fingerprint = log.integer();
-            state.duplicates = log.integer();
+            applied = log.integer();
+            logMillis = log.integer();
+            fingerprint = log.integer();
+            duplicates = log.integer();
         });
-        reader.section("sessions", state.sessions::read);
-        state.appliedBulk = reader.sectionThenMarker("keys", state.keys::read, "bulk");
+    }
+
+    void loadRest(StateFormat.Reader reader) throws IOException {
+        reader.section("sessions", sessions::read);
+        appliedBulk = reader.sectionThenMarker("keys", keys::read, "bulk");
         reader.handler(handler::load);
-        return state;
+    }
+
+    /** Returns an empty state that shares this state's handler. */
+    public ReplicatedState sibling() {
+        return new ReplicatedState(group, handler, limits, releases.localOrNull());
+    }
+
+    /** Returns the context of a migration at an index. It depends on nothing that differs between nodes. */
+    public ApplyContext migrationContext(long index, long millis) {
+        return new EntryContext(
+                index, 0, name, groupSeed, Math.max(logMillis, millis), new CommandId(1, Math.max(1, index)));
+    }
+
+    /** Continues with the deduplication tables of the base of a switch, whose application state the handler holds. */
+    void continueFrom(ReplicatedState base, Switch ended, EntryId recovery) {
+        sessions = base.sessions;
+        keys = base.keys;
+        logMillis = base.logMillis;
+        duplicates = base.duplicates;
+        appliedBulk = base.appliedBulk;
+        fingerprint = Fingerprint.then(base.fingerprint, ended.seal());
+        resumeAfter(base.applied, recovery);
+        advance(ended.millis());
+    }
+
+    /** Makes up for the entry of a forced recovery if it was skipped after {@code index}. */
+    void resumeAfter(long index, EntryId recovery) {
+        if (recovery.index() > index) {
+            postponeExpiry(recovery.term());
+        }
+    }
+
+    /** Returns what this state knows about releases. */
+    public ReleaseTracker releases() {
+        return releases;
     }
 
     /**
@@ -141,12 +206,16 @@ public final class ReplicatedState {
         if (halted != null) {
             throw new IllegalStateException("cannot save the state, halted after " + applied + ": " + halted);
         }
-        long[] log = {applied, logMillis, fingerprint, duplicates};
+        Consumer<Packer> release = releases.freeze();
+        long[] log = {releases.snapshotIndex(applied), logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
         Consumer<Packer> frozenKeys = keys.freeze();
         boolean bulk = appliedBulk;
         return to -> {
             StateFormat.Writer out = new StateFormat.Writer(to);
+            if (release != null) {
+                out.section("release", release);
+            }
             out.section("log", section -> {
                 section.string(group);
                 for (long number : log) {
@@ -181,6 +250,11 @@ public final class ReplicatedState {
         notices = List.of();
         Applied outcome;
         try {
+            Applied skipped = releases.intercept(entry);
+            if (skipped != null) {
+                applied = entry.index();
+                return skipped;
+            }
             outcome = switch (entry.kind()) {
                 case COMMAND -> applyCommand(entry);
                 case SESSION -> applySession(entry);
@@ -207,12 +281,16 @@ public final class ReplicatedState {
      * interrupted work with the same keys.
      */
     private Applied applyInternal(Entry entry) {
-        long recovery = ApplyContext.recoveryOf(entry.term());
+        postponeExpiry(entry.term());
+        return Applied.of(entry.index(), entry.term(), Applied.Kind.NOTHING);
+    }
+
+    private void postponeExpiry(long term) {
+        long recovery = ApplyContext.recoveryOf(term);
         long skipped = recovery * 1000 - logMillis;
-        if (recovery > ApplyContext.recoveryOf(entry.term() - 1) && skipped > 0) {
+        if (recovery > ApplyContext.recoveryOf(term - 1) && skipped > 0) {
             keys.extend(skipped);
         }
-        return Applied.of(entry.index(), entry.term(), Applied.Kind.NOTHING);
     }
 
     private Applied applySession(Entry entry) {
@@ -253,6 +331,12 @@ public final class ReplicatedState {
         if (byKey != null) {
             sessions.keep(session, sequence, byKey);
             return duplicate(entry, byKey);
+        }
+        String unknown = releases.unknownPart(command);
+        if (unknown != null) {
+            // Nothing is stored, so the call can be repeated under its id or key once another release is active.
+            byte[] text = unknown.getBytes(StandardCharsets.UTF_8);
+            return Applied.of(entry.index(), entry.term(), new Stored(Applied.Kind.UNSUPPORTED, entry.index(), text));
         }
         Stored result = run(entry, command);
         ran = result.kind() == Applied.Kind.RESULT;
@@ -327,7 +411,7 @@ public final class ReplicatedState {
         sum = Fingerprint.then(sum, entry.kind().code());
         sum = Fingerprint.then(sum, Fingerprint.of(entry.payload().asBuffer()));
         sum = Fingerprint.then(sum, outcome.kind().code());
-        resultHash = Fingerprint.of(outcome.result());
+        resultHash = Fingerprint.of(outcome.kind() == Applied.Kind.UNSUPPORTED ? NO_RESULT : outcome.result());
         fingerprint = Fingerprint.then(sum, resultHash);
     }
 
@@ -336,7 +420,7 @@ public final class ReplicatedState {
      * cost does not depend on the length of the log.
      */
     public long digest() {
-        return Fingerprint.then(fingerprint, handler.digest());
+        return releases.isReplica() ? Fingerprint.then(fingerprint, handler.digest()) : 0;
     }
 
     /** Returns the index of the last applied entry, or 0 if there is none. */

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *  state    = section, ...
  *  section  = str name, int version, content
  *
+ *  "release"  1  the {@link io.muster.release.ReleaseLedger}, int index of the last command; present once a
+ *                switch has begun
  *  "log"      1  str group, int applied index, int log time in ms, int fingerprint, int duplicates
  *  "sessions" 1  int least chosen at, int count, count times:
  *                  int id, int chosen at, int floor, int timeout in ms, int expires at, int results, each:
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *  answer   = int kind, int index, bin result
  * </pre>
  *
- * <p>All sections but "bulk" are required, in this order.
+ * <p>All sections but "release" and "bulk" are required, in this order.
  * A replica rejects anything unknown, because skipping part of the state
  * would make it diverge; any change of content needs a new version. Equal states have equal bytes if the handler
  * guarantees that.
@@ -115,6 +117,20 @@ final class StateFormat {
                 section(marker, nothing -> {});
             }
             return marked;
+        }
+
+        /** Passes the next section to {@code content} if it is called {@code name}, and otherwise consumes nothing. */
+        void optionalSection(String name, Consumer<Unpacker> content) throws IOException {
+            try {
+                next = in.string();
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            } catch (RuntimeException e) {
+                throw new UnreadableStateException("section " + section + ": " + e.getMessage(), e);
+            }
+            if (name.equals(next)) {
+                section(name, content);
+            }
         }
 
         private void open(String name) {

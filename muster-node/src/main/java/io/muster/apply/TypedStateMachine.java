@@ -17,6 +17,7 @@ import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
+import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A result is a tag byte followed by the value (0) or the exception (1). {@link #apply} is confined to the applier;
  * {@link #encode} and {@link #result} are thread-safe.
  */
-public final class TypedStateMachine implements CommandHandler {
+public final class TypedStateMachine implements CommandHandler, ApplicationCode.Provider {
     private static final byte VALUE = 0;
     private static final byte FAILURE = 1;
 
@@ -235,6 +236,12 @@ public final class TypedStateMachine implements CommandHandler {
         bytes[0] = tag;
         System.arraycopy(body, 0, bytes, 1, body.length);
         return bytes;
+    }
+
+    @Override
+    public @Nullable ApplicationCode applicationCode() {
+        String name = machine.codeVersion();
+        return name == null || unsavable() != null ? null : new TypedCode(machine.getClass(), name, commands);
     }
 
     /** Returns the wrapped state machine. */

@@ -116,6 +116,12 @@ public final class RuntimeKeys {
             .byDefault("10s")
             .describe("Time limit of a graceful shutdown.");
 
+    public static final ConfigKey<String> RELEASE = KEYS.text("muster.release")
+            .byDefault("off")
+            .describe("`auto` lets a deployment change replicated beans: only nodes with the same code"
+                    + " apply writes, and the group switches to new code when most nodes run it. Any"
+                    + " other text than `off` does the same, and counts as part of the code.");
+
     public static final ConfigKey<String> CONFIG_UNKNOWN = KEYS.choice("muster.config.unknown", "error", "warn")
             .byDefault("error")
             .describe("Effect of an unknown `muster.*` key: `error` fails startup, `warn` logs it.");

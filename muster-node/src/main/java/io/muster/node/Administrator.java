@@ -20,6 +20,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.release.ReleaseCommands;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
@@ -31,7 +32,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -99,6 +102,32 @@ final class Administrator implements Administration {
     @Override
     public void snapshot(String group, Duration timeout) {
         new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).snapshot(group);
+    }
+
+    @Override
+    public Optional<ReleaseStatus> release(String group) {
+        parts.table().require(group);
+        return parts.releases().status(group);
+    }
+
+    private ReleaseCommands releaseCommands(String group, Duration timeout) {
+        parts.table().require(group);
+        return parts.releases().commands(group, timeout);
+    }
+
+    @Override
+    public void switchRelease(String group, Duration timeout) {
+        releaseCommands(group, timeout).approve();
+    }
+
+    @Override
+    public void acceptLoss(String group, Duration timeout) {
+        releaseCommands(group, timeout).acceptLoss();
+    }
+
+    @Override
+    public SortedMap<String, Long> forceRelease(String group, boolean dryRun, Duration timeout) {
+        return releaseCommands(group, timeout).force(dryRun);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.release.Releases;
 import io.muster.raft.Status;
 import io.muster.snapshot.SnapshotStore;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ record NodeComponents(
         SnapshotStore snapshots,
         NodeMetadataWriter metadata,
         Runnable release,
+        Releases releases,
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */

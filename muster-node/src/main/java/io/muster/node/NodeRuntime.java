@@ -192,6 +192,7 @@ final class NodeRuntime implements RunningNode {
         // The remaining time is for the threads, which must end before the directory is unlocked.
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
         health.stopping();
+        parts.releases().stop();
         if (health.failure() == null) {
             publishStopping();
             transferLeaderships(drained);
@@ -330,6 +331,9 @@ final class NodeRuntime implements RunningNode {
         writers.add(metadataWrite);
         CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
         if (all.isDone()) {
+            if (health.failure() == null && threads.loop().ended().isDone()) {
+                parts.releases().saveAtStop(deadline);
+            }
             parts.release().run();
         } else {
             var unused = all.thenRun(parts.release());

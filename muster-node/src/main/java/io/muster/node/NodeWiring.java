@@ -29,6 +29,7 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.release.Releases;
 import io.muster.node.request.NodeRequests;
 import io.muster.node.request.RequestRouter;
 import io.muster.node.snapshots.SnapshotEvents;
@@ -161,21 +162,18 @@ final class NodeWiring {
                 storage.snapshots(),
                 metadata,
                 storage.release(),
+                new Releases(localGroups, context, loop, storage, shared.requests, shared.host, health),
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
         ShardDirectory directory = ShardDirectory.open(factory, table, shared.requests, storage);
         supervisor.begin(parts, reconciler(factory, table, storage), directory);
+        MetricsCollector metrics = new MetricsCollector(parts, transport, context, shared.network);
         RunningNode node = new NodeRuntime(
-                parts,
-                loop.requests(),
-                shared.requests,
-                new MetricsCollector(parts, transport, context, shared.network),
-                shared.host,
-                directory,
-                shared.network);
+                parts, loop.requests(), shared.requests, metrics, shared.host, directory, shared.network);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
+        parts.releases().start();
         return node;
     }
 

@@ -8,6 +8,7 @@ import io.muster.node.call.LockedSection;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
+import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.BackupFormat;
 import io.muster.node.storage.BackupOptions;
 import io.muster.node.storage.GroupIds;
@@ -56,6 +57,10 @@ final class OnlineBackup {
         LocalGroup group = parts.table().require(name);
         if (!group.handle().isLocal()) {
             throw LocalSnapshot.refused(name, "it is placed on other nodes. Call one of them");
+        }
+        if (ReleasedState.isStandby(group.state())) {
+            parts.releases().commands(name, call.remaining()).fetchSnapshot();
+            return;
         }
         LocalSnapshot snapshot = new LocalSnapshot(call, group);
         try {
@@ -133,10 +138,7 @@ final class OnlineBackup {
         long version = catalog == null ? 0 : addCreated(catalog, groups);
         long attempt = remote.newAttempt();
         for (LocalGroup group : groups) {
-            snapshots.add(
-                    group.handle().isLocal()
-                            ? new LocalSnapshot(call, group)
-                            : remote.onLeader(call, attempt, group, outdated));
+            snapshots.add(snapshotOf(group, attempt));
         }
         new ConsistentCut(call, snapshots).capture(remote, attempt, pause, outdated);
         Map<Backup.Part, GroupSnapshot> saved = awaitAll();
@@ -144,6 +146,18 @@ final class OnlineBackup {
             throw new BackupCall.RetryException("groups were still being created or deleted");
         }
         return saved;
+    }
+
+    private GroupSnapshot snapshotOf(LocalGroup group, long attempt) {
+        if (ReleasedState.isStandby(group.state())) {
+            String replica = parts.releases()
+                    .commands(group.handle().name(), call.remaining())
+                    .replica();
+            return remote.on(replica, call, attempt, group, outdated);
+        }
+        return group.handle().isLocal()
+                ? new LocalSnapshot(call, group)
+                : remote.onLeader(call, attempt, group, outdated);
     }
 
     /**

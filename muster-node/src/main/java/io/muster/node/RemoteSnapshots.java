@@ -82,7 +82,12 @@ final class RemoteSnapshots {
         if (leader == null) {
             throw new BackupCall.RetryException(shard.handle().name() + " had no known leader");
         }
-        return new RemoteSnapshot(call, leader, attempt, shard, outdated);
+        return on(leader, call, attempt, shard, outdated);
+    }
+
+    /** Returns a handle for taking and reading a snapshot of a group on another node. */
+    GroupSnapshot on(String node, BackupCall call, long attempt, LocalGroup group, Collection<String> outdated) {
+        return new RemoteSnapshot(call, node, attempt, group, outdated);
     }
 
     /** A shard's snapshot that another node takes and keeps open, so that this node can read it into a backup. */

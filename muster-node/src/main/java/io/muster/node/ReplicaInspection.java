@@ -10,6 +10,7 @@ import io.muster.node.call.LockedSection;
 import io.muster.node.call.Request;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.ReleasedState;
 import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import io.muster.raft.TermRuns;
@@ -120,7 +121,15 @@ final class ReplicaInspection {
                                 MemberInfo.of(member).id(), member.standing().name()));
                 yield Excerpt.json(Map.of("members", members));
             }
-            case NOOP, SESSION -> "{}";
+            case SESSION ->
+                Envelope.isRelease(entry.payload())
+                        ? Excerpt.json(Map.of(
+                                "release",
+                                Envelope.decodeRelease(entry.payload())
+                                        .getClass()
+                                        .getSimpleName()))
+                        : "{}";
+            case NOOP -> "{}";
         };
     }
 
@@ -154,6 +163,9 @@ final class ReplicaInspection {
         checkLimit(limit);
         if (group.state().none()) {
             throw unshown("this node is a witness. Call another member");
+        }
+        if (ReleasedState.isStandby(group.state())) {
+            throw unshown("this node is on standby. Call one that runs the active release");
         }
         return group.handle().read(Consistency.LOCAL, call.remaining(), () -> {
             String json = group.state().handler().showState(prefix, limit);

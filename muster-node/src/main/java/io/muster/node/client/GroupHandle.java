@@ -111,6 +111,10 @@ public final class GroupHandle implements Group {
                 : new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() ^ groupContext.id());
     }
 
+    public GroupReads reads() {
+        return reads;
+    }
+
     boolean mayReuseName() {
         return id < 0;
     }

@@ -20,6 +20,7 @@ import io.muster.node.env.SystemThreads;
 import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.ReadLeases;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.NoLocalStateException;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
@@ -56,6 +57,7 @@ public final class GroupReads {
     private final NodeEnvironment environment;
     private final Supplier<@Nullable MusterException> refusal;
     private final @Nullable StepObserver observer;
+    private @Nullable ReadRouter router;
     private final AtomicLong leaseRenewed = new AtomicLong(Long.MIN_VALUE);
     private final AtomicLong confirmationRenewed = new AtomicLong(Long.MIN_VALUE);
 
@@ -260,6 +262,31 @@ public final class GroupReads {
      * @param seen the highest log index that the client's session has seen, or {@link #NO_SESSION}
      */
     <T extends @Nullable Object> T read(ReadOptions options, long seen, Supplier<T> query) {
+        ReadRouter remote = router;
+        if (remote == null) {
+            return readLocally(options, seen, query);
+        }
+        if (!remote.isRemote()) {
+            try {
+                return readLocally(options, seen, query);
+            } catch (NoLocalStateException e) {
+                // A switch has begun or ended meanwhile.
+            }
+        }
+        return SessionGroup.route(remote, options, seen, query, () -> readLocally(options, seen, query));
+    }
+
+    /** Sets where reads go while this node does not serve the state. Must be called before the first read. */
+    public void routeWith(ReadRouter remote) {
+        router = remote;
+    }
+
+    /**
+     * Runs a read on this node's state.
+     *
+     * @throws NoLocalStateException if this node does not serve the state now
+     */
+    public <T extends @Nullable Object> T readLocally(ReadOptions options, long seen, Supplier<T> query) {
         // Rejected even if this read would not block now, because a command must fail in the same way on every replica.
         if (options.level() != Consistency.LOCAL) {
             LockedSection.forbid("a read above LOCAL");
@@ -346,7 +373,12 @@ public final class GroupReads {
         return LockedSection.start(environment, () -> {
             CompletableFuture<T> result = new CompletableFuture<>();
             start(reading, result);
-            return result;
+            ReadRouter remote = router;
+            return remote == null
+                    ? result
+                    : result.exceptionallyCompose(failure -> causeOf(failure) instanceof NoLocalStateException
+                            ? remote.async(() -> read(options, seen, query))
+                            : result);
         });
     }
 

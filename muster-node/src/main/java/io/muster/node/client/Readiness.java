@@ -10,6 +10,7 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
@@ -92,6 +93,10 @@ public final class Readiness {
                     NOT_READY,
                     "recovering: index " + state.applied() + " of "
                             + seen.status().commit() + " is applied");
+        }
+        String release = state instanceof ReleasedState released ? released.unready(quorum) : null;
+        if (release != null) {
+            return Reason.of(release);
         }
         boolean behind = !seen.lag().caughtUp() || lagMillis > config.maxLag().toMillis();
         if (config.readiness() != MusterConfig.Readiness.CAUGHT_UP || !behind) {

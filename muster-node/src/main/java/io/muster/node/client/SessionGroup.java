@@ -4,6 +4,7 @@ import io.muster.BulkResult;
 import io.muster.ClusterStatus;
 import io.muster.CommandId;
 import io.muster.CommandResult;
+import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
@@ -129,6 +130,18 @@ final class SessionGroup implements Group {
             index = state.applied();
             return query.get();
         }
+    }
+
+    /** Passes a read to a router, and records the index of a replica's answer if the read belongs to a session. */
+    static <T extends @Nullable Object> T route(
+            ReadRouter router, ReadOptions options, long seen, Supplier<T> query, Supplier<T> local) {
+        if (options.level() == Consistency.SESSION && seen == GroupReads.NO_SESSION) {
+            // Fails with the usual message.
+            return local.get();
+        }
+        return query instanceof RecordingQuery<T> recording
+                ? router.read(options, seen, recording.query, index -> recording.index = index, local)
+                : router.read(options, seen, query, index -> {}, local);
     }
 
     @Override

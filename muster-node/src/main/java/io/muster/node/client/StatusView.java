@@ -16,6 +16,7 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
@@ -202,6 +203,10 @@ public final class StatusView {
     private @Nullable String warning(PublishedStatus seen, GroupStateMachine state, long now) {
         String divergence = state.divergence();
         String warning = divergence == null ? node.warning() : divergence;
+        String release = state instanceof ReleasedState released ? released.warning() : null;
+        if (release != null) {
+            warning = warning == null ? release : warning + "; " + release;
+        }
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
                 ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"
                 : warning;

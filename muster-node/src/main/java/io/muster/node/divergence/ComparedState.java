@@ -12,6 +12,11 @@ import java.util.List;
 public interface ComparedState {
     CommandHandler handler();
 
+    /** Returns whether the state can be compared and sent now. A standby has none, and a switch may replace it. */
+    default boolean isComparable() {
+        return true;
+    }
+
     /** Returns the group's encoded Raft membership as of the last applied entry. */
     Payload members();
 

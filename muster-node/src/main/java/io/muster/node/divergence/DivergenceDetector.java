@@ -82,7 +82,7 @@ public final class DivergenceDetector {
         this.logMillis = logMillis;
         if (repair != null) {
             repair.onApplied(entry);
-        } else {
+        } else if (state.isComparable()) {
             publish(history.add(resultHash, method, logMillis, hasPeers()));
         }
     }
@@ -106,7 +106,7 @@ public final class DivergenceDetector {
      */
     public void onConnected(long peer) {
         CheckpointHistory.Own latest = history.latest();
-        if (latest != null && repair == null) {
+        if (latest != null && repair == null && state.isComparable()) {
             context.send(peer, new PeerMessage.Report(release, latest.checkpoint()));
         }
     }
@@ -116,6 +116,9 @@ public final class DivergenceDetector {
      * chunk of its state. Returns true if the message completed the repair of this replica's diverged state.
      */
     public boolean onMessage(long peer, Payload payload) {
+        if (!state.isComparable()) {
+            return false;
+        }
         StateRepair running = repair;
         switch (PeerMessage.decode(payload)) {
             case PeerMessage.Report report -> onReport(peer, report);
@@ -143,6 +146,9 @@ public final class DivergenceDetector {
      * @param groups the number of groups whose entries are applied on the same thread
      */
     public boolean tick(int groups) {
+        if (!state.isComparable()) {
+            return false;
+        }
         history.pace(groups, difference != null);
         donor.tick(context.now());
         StateRepair running = repair;

@@ -24,6 +24,7 @@ import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
 import io.muster.node.state.WitnessState;
 import io.muster.node.storage.GroupIds;
 import io.muster.raft.EntryId;
@@ -32,6 +33,9 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.ReplicationLimits;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.ApplicationCode;
+import io.muster.release.LocalRelease;
+import io.muster.release.ReleaseKey;
 import io.muster.spi.CommandHandler;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +72,7 @@ public record GroupFactory(
         boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state =
-                stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler, waiting.notices());
+                stateless ? new WitnessState(name) : replicaState(unique, id, handler, waiting, restored);
         if (!stateless) {
             EntryId stored = restored.terms().last();
             handler.opened(stored.index(), stored.term());
@@ -77,8 +81,10 @@ public record GroupFactory(
             state.compareWithPeers(divergenceContext(name, id));
         }
         long replayed = restored.terms().lastIndex();
-        state.traceWith(entry ->
-                entry.index() <= replayed ? null : node.metrics().telemetry().startWrite("muster.apply", name, entry));
+        state.tracer()
+                .traceWith(entry -> entry.index() <= replayed
+                        ? null
+                        : node.metrics().telemetry().startWrite("muster.apply", name, entry));
         GroupContext groupContext = new GroupContext(
                 id,
                 name,
@@ -117,6 +123,17 @@ public record GroupFactory(
         handle.localWhile(driver.placement()::holds);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
+    }
+
+    private GroupStateMachine replicaState(
+            String name, int id, CommandHandler handler, Watches waiting, Restored restored) {
+        ApplicationCode code = id > 0 ? ApplicationCode.of(handler) : null;
+        if (code == null) {
+            return new GroupStateMachine(name, handler, waiting.notices());
+        }
+        LocalRelease release = new LocalRelease(code, ReleaseKey.of(config()).text(), environment::nanoTime);
+        return new ReleasedState(
+                name, handler, waiting.notices(), release, restored.terms().last());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
+import io.muster.node.call.WriteGate;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodePorts;
@@ -40,7 +41,10 @@ public record GroupContext(
      */
     CommandCompatibility compatibility(Supplier<Membership> members) {
         return new CommandCompatibility(
-                node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));
+                node,
+                state.handler(),
+                new BulkCompatibility(node, members, state::hasAppliedBulk),
+                state instanceof WriteGate gate ? gate : WriteGate.OPEN);
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

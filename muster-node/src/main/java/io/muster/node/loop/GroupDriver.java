@@ -345,7 +345,7 @@ public final class GroupDriver {
      * Dispatches a peer's message that is not part of the Raft protocol itself: a forwarded request or its reply, a
      * snapshot transfer message, or a comparison of state hashes.
      */
-    void received(long peer, Call call) {
+    public void received(long peer, Call call) {
         begin();
         switch (call) {
             case Call.Reply reply -> {

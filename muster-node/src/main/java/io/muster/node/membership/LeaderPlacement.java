@@ -10,6 +10,7 @@ import io.muster.raft.Status;
 import io.muster.raft.quorum.VoterSet;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ public final class LeaderPlacement {
     private final LeaderPriority priority;
     private final LogStallDetector stallDetector = new LogStallDetector();
     private boolean leads;
+    private LongPredicate onStandby = key -> false;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
     private long transferTerm;
     // The voter that was last asked to take over leadership because this node's disk is full, or 0.
@@ -56,6 +58,11 @@ public final class LeaderPlacement {
 
     private PeerRegistry peers() {
         return node.peerAdmission().peerRegistry();
+    }
+
+    /** Sets the test for members that run another release than the active one, and so cannot answer writes. */
+    public void avoid(LongPredicate standbys) {
+        onStandby = standbys;
     }
 
     void leads(boolean self) {
@@ -145,7 +152,9 @@ public final class LeaderPlacement {
      */
     void transfer(long key, MembershipCoordinator.Answer answer) {
         long target = key == 0 ? bestTarget() : key;
-        String why = whyNotLeader(target);
+        String why = key != 0 && onStandby.test(key)
+                ? "'" + node.nameOf(key) + "' is on standby, because it does not run the active release"
+                : whyNotLeader(target);
         if (target == node.self()) {
             answer.accept(null);
         } else if (why != null) {
@@ -187,6 +196,7 @@ public final class LeaderPlacement {
                 .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
                         .thenComparing(peer -> node.responsive(peer.peer()))
                         .thenComparing(peer -> voters.contains(peer.peer()))
+                        .thenComparing(peer -> !onStandby.test(peer.peer()))
                         .thenComparingInt(peer -> peers().eagerness(peer.peer()))
                         .thenComparingLong(Status.PeerStatus::match))
                 .map(Status.PeerStatus::peer)

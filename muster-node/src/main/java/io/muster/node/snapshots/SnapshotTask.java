@@ -45,6 +45,11 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
             this.followers = followers;
         }
 
+        /** Creates a download task for a snapshot that one peer has named. */
+        public static Offered from(long peer, int group, SnapshotMark mark) {
+            return new Offered(peer, group, mark, List.of());
+        }
+
         /**
          * Creates a download task for the snapshot that the leader has offered, and lists the connected followers as
          * alternative sources.

@@ -135,6 +135,7 @@ public final class Applier implements Duty {
             }
             case ApplyTask.Snapshot request -> captures.add(request, now);
             case ApplyTask.Restore restore -> restore(restore);
+            case ApplyTask.Run run -> run.step.accept(applyProgress);
             case ApplyTask.Forget gone -> {
                 if (gone.emptied != null) {
                     gone.state.empty();

@@ -7,6 +7,7 @@ import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A task from the event loop for an applier. Tasks run in order. */
@@ -48,6 +49,16 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         public Snapshot(int group, GroupStateMachine state, Capture capture) {
             super(group, state);
             this.capture = capture;
+        }
+    }
+
+    /** A step of a release that uses a group's handler, such as a trial. It reports its progress to the argument. */
+    public static final class Run extends ApplyTask {
+        final Consumer<ApplyProgress> step;
+
+        Run(int group, GroupStateMachine state, Consumer<ApplyProgress> step) {
+            super(group, state);
+            this.step = step;
         }
     }
 

@@ -20,10 +20,10 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Invariant;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
-import io.muster.spi.Tracer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The applier holds the lock exclusively and readers share it, so a bean may use a plain {@code HashMap}.
  */
-public sealed class GroupStateMachine implements ComparedState permits WitnessState {
+public sealed class GroupStateMachine implements ComparedState permits WitnessState, ReleasedState {
     private static final int BATCH_ENTRIES = 1024;
 
     private final StateLock lock = new StateLock();
@@ -59,7 +58,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     // The lowest applied index at which reads are allowed: the index at which this node last dropped its replica. A
     // pending read may already have been confirmed for that index, and must not see an older state.
     private long readableFrom;
-    private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
+    private final ApplyTracer tracer = new ApplyTracer();
     private @Nullable DivergenceDetector detector;
     // Why the state is unusable after a failed apply or restore; null otherwise.
     private @Nullable String unusableReason;
@@ -80,11 +79,15 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     public GroupStateMachine(String group, CommandHandler handler, NoticeHub notices) {
+        this(group, handler, notices, null);
+    }
+
+    GroupStateMachine(String group, CommandHandler handler, NoticeHub notices, @Nullable LocalRelease release) {
         this.notices = notices;
         this.group = group;
         this.handler = handler;
-        this.loader = new StateLoader(group, handler);
-        this.state = new ReplicatedState(group, handler);
+        this.loader = new StateLoader(group, handler, release);
+        this.state = loader.blank();
         this.digest = new Digest(0, state.digest());
     }
 
@@ -140,7 +143,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 for (int i = from; i < to; i++) {
                     onProgress.run();
                     Entry entry = entries.get(i);
-                    results[i] = applyTraced(entry);
+                    results[i] = tracer.apply(state, entry);
                     // Batches differ between replicas, so no command may see an interrupt left by another.
                     Thread.interrupted();
                     last = entry.id();
@@ -149,6 +152,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     if (detector != null) {
                         detector.onApplied(entry, state.resultHash(), state.lastCommand(), state.logMillis());
                     }
+                    onApplied(entry);
                 }
                 endBatch(entries.get(from), entries.get(to - 1));
                 publish();
@@ -165,28 +169,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return results;
     }
 
-    private Applied applyTraced(Entry entry) {
-        Tracer.Span span = spans.apply(entry);
-        String error = "the replica has halted";
-        try {
-            Applied result = state.apply(entry);
-            error = null;
-            return result;
-        } finally {
-            if (span != null) {
-                span.end(error);
-            }
-        }
-    }
-
-    /**
-     * Sets the function that starts a tracing span when a log entry is applied. The function returns null for an
-     * untraced entry. Must be called before the first entry is applied.
-     */
-    public void traceWith(Function<Entry, Tracer.@Nullable Span> starter) {
-        spans = starter;
-    }
-
     /**
      * Returns the exclusive end position of the batch of entries that starts at {@code from}. A batch ends at a change
      * of term or at its maximum size.
@@ -200,7 +182,22 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return to;
     }
 
-    private void endBatch(Entry first, Entry end) {
+    /** Called under the exclusive lock after each entry. */
+    void onApplied(Entry entry) {}
+
+    public ApplyTracer tracer() {
+        return tracer;
+    }
+
+    ReplicatedState state() {
+        return state;
+    }
+
+    StateLock lock() {
+        return lock;
+    }
+
+    void endBatch(Entry first, Entry end) {
         try {
             handler.batchApplied(first.index(), end.index(), end.term());
         } catch (Throwable e) {
@@ -228,7 +225,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return notices;
     }
 
-    private void publish() {
+    void publish() {
         term = last.term();
         applied = state.applied();
         duplicates = state.duplicates();
@@ -370,6 +367,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             if (unusableReason != null) {
                 throw new ApplyHaltedException(applied + 1, unusableReason, null);
             }
+            checkReadable();
             if (applied < readableFrom) {
                 throw notHere(group);
             }
@@ -382,6 +380,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             section.leave();
         }
     }
+
+    /** Called under the shared lock before each query. */
+    void checkReadable() {}
 
     public long applied() {
         return applied;
@@ -493,8 +494,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         notices.reset(applied);
     }
 
-    /** Returns whether this group is a shard, one of the built-in groups that store entities and workflows. */
-    boolean isShard() {
-        return group.startsWith("muster-shard-");
+    String group() {
+        return group;
     }
 }

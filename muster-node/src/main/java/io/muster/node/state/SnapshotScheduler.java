@@ -196,7 +196,9 @@ public final class SnapshotScheduler {
             return true;
         }
         // A shard grows with its closed workflows, so a fixed spacing would make the bytes written quadratic.
-        if (due.progress.size > RATIO_BYTES_MIN && due.bytes < due.progress.size / 2 && due.state.isShard()) {
+        if (due.progress.size > RATIO_BYTES_MIN
+                && due.bytes < due.progress.size / 2
+                && due.state.group().startsWith("muster-shard-")) {
             return false;
         }
         boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
@@ -321,7 +323,8 @@ public final class SnapshotScheduler {
     private void take(int group, Due due, long now) {
         due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
         due.begin(now, logged.getAsLong());
-        if (due.state.unsavable() != null) {
+        if (due.state.unsavable() != null
+                || (due.state instanceof ReleasedState released && released.defersSnapshot())) {
             return;
         }
         SnapshotMark mark = due.state.mark();

@@ -5,6 +5,7 @@ import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import java.io.ByteArrayInputStream;
@@ -12,14 +13,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /** Loads a group's state from a snapshot or from its initial value. The caller must hold the write lock to load. */
 final class StateLoader {
     private final String group;
     private final CommandHandler handler;
+    private final @Nullable LocalRelease release;
     private byte[] initial = {};
 
-    StateLoader(String group, CommandHandler handler) {
+    StateLoader(String group, CommandHandler handler, @Nullable LocalRelease release) {
+        this.release = release;
         this.group = group;
         this.handler = handler;
     }
@@ -44,7 +48,12 @@ final class StateLoader {
      */
     ReplicatedState loadInitial() throws IOException {
         handler.load(new ByteArrayInputStream(initial));
-        return new ReplicatedState(group, handler);
+        return blank();
+    }
+
+    /** Returns a replicated state with no applied entries, and leaves the application's state as it is. */
+    ReplicatedState blank() {
+        return new ReplicatedState(group, handler, ApplyLimits.DEFAULT, release);
     }
 
     /**
@@ -54,7 +63,7 @@ final class StateLoader {
      */
     ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
         try {
-            return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);
+            return blank().load(in);
         } catch (UnreadableStateException e) {
             if (e.getCause() instanceof SnapshotDamagedException damaged) {
                 // Corruption is not a version problem.

@@ -20,6 +20,11 @@ final class StateLock {
         lock.writeLock().lock();
     }
 
+    /** Acquires the write lock and returns true, or returns false after {@code nanos} nanoseconds. */
+    boolean lockWrite(long nanos) throws InterruptedException {
+        return lock.writeLock().tryLock(nanos, TimeUnit.NANOSECONDS);
+    }
+
     void unlockWrite() {
         lock.writeLock().unlock();
         for (Thread reader = readers.poll(); reader != null; reader = readers.poll()) {

@@ -4,12 +4,15 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.WriteGate;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +28,14 @@ public final class CommandCompatibility {
     private final NodePorts node;
     private final CommandHandler handler;
     private final BulkCompatibility bulk;
+    private final WriteGate gate;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
+        this(node, handler, bulk, WriteGate.OPEN);
+    }
+
+    public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk, WriteGate gate) {
+        this.gate = gate;
         this.node = node;
         this.handler = handler;
         this.bulk = bulk;
@@ -40,7 +49,7 @@ public final class CommandCompatibility {
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
         MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
-        if (ofBulk != null || !all.isMixed()) {
+        if (ofBulk != null || !all.isMixed() || gate.hasActiveRelease()) {
             return ofBulk;
         }
         try {
@@ -64,6 +73,24 @@ public final class CommandCompatibility {
     @Nullable
     MusterException refusalToForward(long leader, CommandId id, Payload envelope) {
         return Envelope.isBulk(envelope.asBuffer()) ? bulk.refusalToForward(leader, id) : null;
+    }
+
+    /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */
+    @Nullable
+    MusterException pause(@Nullable CommandId id) {
+        String why = gate.whyWritesWait();
+        return why == null ? null : new NotReadyException(Phase.RUNNING, why, id);
+    }
+
+    /** Returns the exception for a write whose entry all replicas have skipped because of a release. */
+    static MusterException skipped(Applied result, @Nullable CommandId id) {
+        return new NotReadyException(
+                Phase.RUNNING,
+                result.kind() == Applied.Kind.PAUSED
+                        ? "the group is switching to another release"
+                        : "the group " + WHY + new String(result.result(), StandardCharsets.UTF_8)
+                                + ": call it when a release that knows it is active",
+                id);
     }
 
     static MusterException lacks(String member, String what, @Nullable CommandId id) {

@@ -5,6 +5,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
+import io.muster.apply.Envelope;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.membership.LeaderPlacement;
@@ -15,12 +16,15 @@ import io.muster.raft.Refusal;
 import io.muster.wire.Call;
 import io.muster.wire.FrameLimits;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the writes that other nodes have forwarded to this leader. */
 public final class ForwardedWriteReplies {
     private static final String CONFLICT = IdempotencyConflictException.CODE + " key used before";
     private static final String NO_SESSION = SessionExpiredException.CODE + " session unknown";
     private static final String TOO_LARGE = SessionExpiredException.CODE + " result larger than a frame";
+
+    private static final int RELEASE_ENTRY_BYTES = 1024;
 
     private final int group;
     private final NodePorts node;
@@ -45,12 +49,21 @@ public final class ForwardedWriteReplies {
             case KEY_CONFLICT -> reply(call, Call.Reply.REFUSED, 0, text(CONFLICT));
             case REJECTED ->
                 reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(RefusalMapper.noCommand(null))));
+            case PAUSED, UNSUPPORTED ->
+                reply(
+                        call,
+                        Call.Reply.REFUSED,
+                        0,
+                        text(RefusalMapper.text(CommandCompatibility.skipped(result, null))));
             case STALE -> reply(call, Call.Reply.UNKNOWN, 0, text(NO_SESSION));
             case NOTHING -> reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
         }
     }
 
     private void reply(RemoteCall to, int outcome, long index, Payload payload) {
+        if (!to.awaitsAnswer()) {
+            return;
+        }
         boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.OVERHEAD_BYTES;
         // The caller retries after a dropped reply. An oversized result would never arrive, so it is reported instead.
         node.send(
@@ -74,15 +87,25 @@ public final class ForwardedWriteReplies {
             refuse(call, new Refusal.Halted("the leader stops"));
             return true;
         }
-        if (propose.entryKind() != EntryKind.COMMAND.code()) {
-            return false;
-        }
-        MusterException full = placement.full(null, now);
-        MusterException refusal = full == null ? versions.refusal(null, propose.payload()) : full;
+        MusterException refusal = refusal(propose, now);
         if (refusal != null) {
             reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(refusal)));
         }
         return refusal != null;
+    }
+
+    private @Nullable MusterException refusal(Call.Propose propose, long now) {
+        boolean command = propose.entryKind() == EntryKind.COMMAND.code();
+        if (!command && Envelope.isRelease(propose.payload())) {
+            // The chunks of a base must not fill the disk, and the entry that aborts their switch must pass.
+            return propose.payload().size() > RELEASE_ENTRY_BYTES ? placement.full(null, now) : null;
+        }
+        MusterException paused = versions.pause(null);
+        if (paused != null || !command) {
+            return paused;
+        }
+        MusterException full = placement.full(null, now);
+        return full == null ? versions.refusal(null, propose.payload()) : full;
     }
 
     /**

@@ -134,7 +134,10 @@ public final class WriteRouter {
     }
 
     private void propose(WriteCall call, long now) {
-        MusterException full = call.kind == EntryKind.COMMAND ? placement.full(call.id, now) : null;
+        MusterException full = versions.pause(call.id);
+        if (full == null && call.kind == EntryKind.COMMAND) {
+            full = placement.full(call.id, now);
+        }
         if (full == null && call.kind == EntryKind.COMMAND) {
             full = versions.refusal(call.id, Payload.wrap(call.envelope));
         }
@@ -277,6 +280,7 @@ public final class WriteRouter {
             case STALE -> stale(call, "is no longer kept", now);
             case KEY_CONFLICT -> conflict(call, now);
             case REJECTED -> fail(call, RefusalMapper.noCommand(call.id), now);
+            case PAUSED, UNSUPPORTED -> refused(call, CommandCompatibility.skipped(result, call.id), now);
             case NOTHING -> lost(call, now);
         }
     }

@@ -3,6 +3,7 @@ package io.muster.testing.host;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.raft.InvariantViolation;
+import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import io.muster.testing.sim.SimScheduler;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A command handler decorator that reports the results and state of one replica incarnation to its
  * {@link ReplicaComparison}.
  */
-final class WatchedHandler implements CommandHandler {
+final class WatchedHandler implements CommandHandler, ApplicationCode.Provider {
     private final CommandHandler replica;
     private final String incarnation;
     private final ReplicaComparison comparison;
@@ -34,6 +35,11 @@ final class WatchedHandler implements CommandHandler {
         this.incarnation = incarnation;
         this.comparison = comparison;
         this.scheduler = scheduler;
+    }
+
+    @Override
+    public @Nullable ApplicationCode applicationCode() {
+        return ApplicationCode.of(replica);
     }
 
     /** Returns the index of the last applied command. */

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
+import io.muster.release.ApplicationCode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.topic.internal.EventOutbox.Saved;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While the outbox is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,
  * which MessagePack never uses, the number of events, and the length and the bytes of each.
  */
-public final class ChangeSource implements CommandHandler {
+public final class ChangeSource implements CommandHandler, ApplicationCode.Provider {
     static final long OUTBOX_BYTES_MAX = 32L << 20;
 
     private static final int WITH_OUTBOX = 0xC1;
@@ -53,6 +54,11 @@ public final class ChangeSource implements CommandHandler {
     public ChangeSource(CommandHandler handler, List<Feed> feeds) {
         this.handler = handler;
         this.feeds = List.copyOf(feeds);
+    }
+
+    @Override
+    public @Nullable ApplicationCode applicationCode() {
+        return ApplicationCode.of(handler);
     }
 
     EventOutbox outbox() {

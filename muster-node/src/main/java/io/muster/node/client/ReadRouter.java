@@ -1,0 +1,29 @@
+package io.muster.node.client;
+
+import io.muster.NotReadyException;
+import io.muster.read.ReadOptions;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the reads of a group while this node does not serve its state, as on a standby. Thread-safe. */
+public interface ReadRouter {
+
+    /** Returns whether a read should not try the local state first. */
+    boolean isRemote();
+
+    /**
+     * Runs a read on a replica, or on this node once it is one.
+     *
+     * @param seen the highest index that the client's session has seen, or a negative number without a session
+     * @param onIndex receives the index of the state that answered, unless {@code local} did
+     * @param local runs the read on this node's state
+     * @throws NotReadyException if no replica answers in time
+     */
+    <T extends @Nullable Object> T read(
+            ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local);
+
+    /** Runs a blocking read on another thread. */
+    <T extends @Nullable Object> CompletableFuture<T> async(Supplier<T> read);
+}

@@ -1,0 +1,86 @@
+package io.muster.node.release;
+
+import io.muster.RequestException;
+import io.muster.node.state.ReleaseView;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether the first release of a group may open. Earlier versions of Muster halt at a release entry, so all
+ * members that keep state must have the key, and must run the code that has applied the commands so far.
+ *
+ * <p>A group that has never had a command does not wait for absent members or for equal code. A new cluster is thus
+ * protected from its first write.
+ */
+final class Activation {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final ReleasedGroup group;
+    private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    private boolean asking;
+    private boolean possible;
+    private long askAt;
+    private volatile @Nullable String obstacle;
+
+    Activation(ReleasedGroup group) {
+        this.group = group;
+        this.askAt = group.now();
+    }
+
+    /** Returns what the last survey found against the first release, or null. Thread-safe. */
+    @Nullable
+    String obstacle() {
+        return obstacle;
+    }
+
+    /** Continues the survey of the members, and returns whether the last one allows the first release. */
+    boolean survey(ReleaseView view) {
+        if (!asking && group.now() - askAt >= 0) {
+            asking = true;
+            answers.clear();
+            for (long key : group.holders(view)) {
+                if (key != group.node().self()) {
+                    answers.put(key, ReleaseRequests.askRelease(group, ReleasedGroup.nameOf(view, key), TIMEOUT));
+                }
+            }
+        }
+        if (asking && answers.values().stream().allMatch(CompletableFuture::isDone)) {
+            asking = false;
+            judge(view);
+            askAt = group.now() + (obstacle == null ? 0 : PAUSE_NANOS);
+        }
+        return possible;
+    }
+
+    private void judge(ReleaseView view) {
+        boolean unused = group.state().lastCommand() == 0;
+        String found = null;
+        possible = true;
+        for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
+            String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
+            CompletableFuture<byte[]> answer = each.getValue();
+            if (answer.isCompletedExceptionally() && !isDeclined(answer.exceptionNow())) {
+                // A member that is alive but has not answered yet may run an earlier version.
+                possible &= !group.node().alive(each.getKey());
+                found = unused ? found : member + "cannot be reached";
+            } else if (answer.isCompletedExceptionally() || ReleaseRequests.release(answer.resultNow()) == 0) {
+                found = member + "runs without the key";
+            } else if (!unused && ReleaseRequests.release(answer.resultNow()) != group.own()) {
+                found = member + "runs other code";
+            }
+        }
+        possible &= found == null;
+        obstacle = found;
+    }
+
+    private static boolean isDeclined(Throwable failure) {
+        return failure instanceof RequestException known
+                && (known.reason() == RequestException.Reason.NOT_SERVED
+                        || known.reason() == RequestException.Reason.HANDLER_FAILED);
+    }
+}

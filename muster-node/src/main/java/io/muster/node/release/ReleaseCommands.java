@@ -1,0 +1,200 @@
+package io.muster.node.release;
+
+import io.muster.CallInterruptedException;
+import io.muster.ServiceException;
+import io.muster.ServiceException.Reason;
+import io.muster.apply.Envelope;
+import io.muster.node.call.LockedSection;
+import io.muster.node.state.ReleaseView;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.release.ReleaseEntry;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import io.muster.release.Trial;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** One command with which an operator ends the wait of a switch. Runs on the caller's thread. */
+public final class ReleaseCommands {
+
+    private static final String CODE = "MUSTER-0614";
+    private static final Duration POLL = Duration.ofMillis(10);
+    private static final int RESEND_POLLS = 25;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final ReleaseAgent agent;
+    private final ReleasedGroup group;
+    private final long deadline;
+
+    ReleaseCommands(ReleaseAgent agent, Duration timeout) {
+        LockedSection.forbid("an administration call");
+        this.agent = agent;
+        this.group = agent.group();
+        this.deadline = group.now() + timeout.toNanos();
+    }
+
+    /** Returns the id of a reachable replica, from which this standby can borrow a snapshot. */
+    public String replica() {
+        await("no node of the active release could be reached", () -> {}, () -> !group.replicas(group.view())
+                .isEmpty());
+        ReleaseView view = group.view();
+        return group.replicas(view).stream()
+                .map(key -> ReleasedGroup.nameOf(view, key))
+                .findFirst()
+                .orElseGet(this::replica);
+    }
+
+    /** Waits until this standby stores a snapshot that covers all that it has seen committed. */
+    public void fetchSnapshot() {
+        long index = group.state().lastCommand();
+        agent.snapshots().want(index);
+        await("no snapshot was fetched from a replica", agent::wake, () -> group.snapshotIndex() >= index);
+    }
+
+    /** Lets the switch that is due begin, whatever its pause. */
+    public void approve() {
+        ReleaseView view = group.view();
+        long target = group.desired(view);
+        if (view.ledger().active() == 0 || target == view.ledger().active()) {
+            throw refused("no switch is due. One becomes due when at most half of the voters run the active release");
+        }
+        await("the approval was not logged", () -> group.propose(new ReleaseEntry.Approve(target)), () -> {
+            ReleaseLedger ledger = group.view().ledger();
+            return ledger.isApproved(target) || ledger.active() == target;
+        });
+    }
+
+    /** Lets the release whose trial has failed take the state without the values that it has no place for. */
+    public void acceptLoss() {
+        long target = group.view().ledger().announcements().values().stream()
+                .filter(each -> each.problem().startsWith(Trial.LOSS))
+                .max(Comparator.comparingLong(ReleaseLedger.Announcement::since))
+                .orElseThrow(() -> refused("no release has failed its trial because it would lose values"))
+                .release();
+        await("the consent was not logged", () -> group.propose(new ReleaseEntry.AcceptLoss(target)), () -> {
+            ReleaseLedger ledger = group.view().ledger();
+            return ledger.acceptsLossBy(target) || ledger.active() == target;
+        });
+    }
+
+    /**
+     * Ends a switch that has no base, by applying the commands after this node's snapshot with this node's code.
+     * Returns how often each write is among these commands.
+     */
+    public SortedMap<String, Long> force(boolean dryRun) {
+        ReleaseView view = group.view();
+        Switch pending = view.ledger().pending();
+        if (pending == null || view.replica() || !group.replicas(view).isEmpty()) {
+            throw refused(Objects.requireNonNullElse(
+                    agent.health().waitsFor(view), "no switch waits for a node of the active release"));
+        }
+        if (pending.target() != group.own()) {
+            throw refused("call a node that runs the next release, " + ReleaseLedger.name(pending.target()));
+        }
+        SnapshotMark from = group.newestSnapshot();
+        List<Entry> entries = read(from == null ? 1 : from.last().index() + 1, pending.seal() - 1);
+        SortedMap<String, Long> writes = count(entries);
+        if (!dryRun) {
+            List<Payload> base =
+                    result("the writes were not replayed", group.tasks().baseOfReplay(pending.seal(), from, entries));
+            agent.donor().offer(pending.seal(), base);
+            await(
+                    "the switch had not ended",
+                    agent::wake,
+                    () -> group.view().ledger().resolved() > pending.seal());
+            if (group.view().ledger().opened() < pending.seal()) {
+                throw refused("the switch was aborted, " + group.view().ledger().abortReason());
+            }
+        }
+        return writes;
+    }
+
+    private List<Entry> read(long first, long last) {
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        while (first + entries.size() <= last) {
+            long next = first + entries.size();
+            CompletableFuture<List<Entry>> page = new CompletableFuture<>();
+            group.onLoop(() -> group.local()
+                    .driver()
+                    .log()
+                    .query(log -> page.complete(
+                            log.restored(group.id()).terms().base().index() < next
+                                    ? log.read(group.id(), next, last, PAGE_BYTES)
+                                    : List.of())));
+            List<Entry> found = result("the log was not read", page);
+            bytes += Entry.bytes(found);
+            if (found.isEmpty() || bytes > Runtime.getRuntime().maxMemory() / 4) {
+                throw refused(
+                        found.isEmpty()
+                                ? "the log was compacted meanwhile. Try again"
+                                : "the writes to replay exceed a quarter of the heap. Give this node more");
+            }
+            entries.addAll(found);
+        }
+        return entries;
+    }
+
+    private SortedMap<String, Long> count(List<Entry> entries) {
+        SortedMap<String, Long> writes = new TreeMap<>();
+        for (Entry entry : entries) {
+            if (entry.kind() == EntryKind.COMMAND) {
+                Envelope.commands(entry.payload().toArray())
+                        .forEach(each -> writes.merge(describe(each), 1L, Long::sum));
+            }
+        }
+        return writes;
+    }
+
+    private String describe(byte[] command) {
+        try {
+            return group.state().handler().describe(command);
+        } catch (RuntimeException e) {
+            return "a malformed command";
+        }
+    }
+
+    private <T> T result(String what, CompletableFuture<T> future) {
+        await(what, () -> {}, future::isDone);
+        if (future.isCompletedExceptionally()) {
+            throw refused(what + ": " + future.exceptionNow().getMessage());
+        }
+        return future.resultNow();
+    }
+
+    private void await(String what, Runnable action, BooleanSupplier done) {
+        for (int polls = 0; !done.getAsBoolean(); polls++) {
+            if (deadline - group.now() <= 0) {
+                throw new ServiceException(
+                        CODE, Reason.UNKNOWN, "group '" + group.name() + "': " + what + " in time. Look at its status");
+            }
+            if (polls % RESEND_POLLS == 0) {
+                action.run();
+            }
+            try {
+                group.host().sleep(POLL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CallInterruptedException("a release", null);
+            }
+        }
+    }
+
+    private ServiceException refused(String why) {
+        return refused(group.name(), why);
+    }
+
+    static ServiceException refused(String group, String why) {
+        return new ServiceException(CODE, Reason.CONFLICT, "group '" + group + "': " + why);
+    }
+}

@@ -1,0 +1,259 @@
+package io.muster.node.release;
+
+import io.muster.Administration.ReleaseStatus;
+import io.muster.node.state.ReleaseView;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import io.muster.release.Trial;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the releases of one group for readiness, for callers and for operators. Readiness paces a rolling restart: a
+ * new node stays unready while its trial has not passed or a switch is due. Thread-safe.
+ */
+final class ReleaseHealth {
+
+    private static final String STANDBY = "MUSTER-0610 ";
+    private static final String TRIAL_FAILED = "MUSTER-0611 ";
+    private static final String WAITS = "MUSTER-0612 ";
+    private static final String NOT_IN_FORCE = "MUSTER-0613 ";
+
+    /** A switch saves, copies and loads the state. That takes about this many times as long as loading it once. */
+    private static final int PAUSE_FACTOR = 2;
+
+    private static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final ReleasedGroup group;
+    private final boolean enabled;
+    private final Supplier<@Nullable String> obstacle;
+
+    // Whether this process has once met the conditions of a rollout. A later switch then leaves it ready.
+    private volatile boolean admitted;
+    // Whether it was ready while other members lacked the key. It then stays so when the first release opens.
+    private volatile boolean early;
+    private volatile boolean stalled;
+
+    ReleaseHealth(ReleasedGroup group, boolean enabled, Supplier<@Nullable String> obstacle) {
+        this.group = group;
+        this.enabled = enabled;
+        this.obstacle = obstacle;
+    }
+
+    /** Records what only the agent knows: for how long a pending switch has made no progress. */
+    void update(ReleaseView view, long stalledNanos) {
+        stalled = stalledNanos > STALLED_NANOS;
+        if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
+            admitted = true;
+        }
+    }
+
+    boolean needsTrial(ReleaseView view) {
+        return !view.replica() && (!admitted || group.desired(view) == group.own());
+    }
+
+    /** Returns why this standby's release cannot take the state, or null if it can or need not. */
+    @Nullable
+    String problem(ReleaseView view) {
+        Trial trial = view.trial();
+        return trial == null || !needsTrial(view)
+                ? null
+                : trial.problem(view.ledger().acceptsLossBy(group.own()));
+    }
+
+    /** Returns whether this standby should begin a switch to its release. */
+    boolean maySeal(ReleaseView view) {
+        if (group.desired(view) != group.own() || problem(view) != null) {
+            return false;
+        }
+        // Without a replica, no caller is served anyway, and loading the base is the trial.
+        return group.replicas(view).isEmpty() || (view.trial() != null && awaitsApproval(view) == null);
+    }
+
+    private @Nullable String awaitsApproval(ReleaseView view) {
+        Trial trial = view.trial();
+        Duration timeout = group.node().config().calls().writeTimeout();
+        Duration pause = Duration.ofNanos(trial == null ? 0 : PAUSE_FACTOR * trial.nanos());
+        return pause.compareTo(timeout) <= 0 || view.ledger().isApproved(group.own())
+                ? null
+                : WAITS + "the switch to release " + ReleaseLedger.name(group.own()) + " may pause writes for "
+                        + pause.toMillis() + " ms, longer than muster.write.timeout: run 'muster release switch' to"
+                        + " begin it";
+    }
+
+    @Nullable
+    String unready(boolean quorum) {
+        ReleaseView view = group.view();
+        if (view.ledger().active() == 0) {
+            if (obstacle.get() != null) {
+                early = true;
+            }
+            return !enabled || early || !quorum ? null : STANDBY + "the first release is opening" + lastAbort(view);
+        }
+        if (view.replica() && (early || !quorum)) {
+            return null;
+        }
+        if (!admitted) {
+            return whyNotAdmitted(view);
+        }
+        return view.replica() || !group.replicas(view).isEmpty() ? null : noReplica(view);
+    }
+
+    private @Nullable String whyNotAdmitted(ReleaseView view) {
+        if (view.replica()) {
+            return view.confirmed() ? null : STANDBY + "this node has not confirmed that its release is active yet";
+        }
+        String waits = waitsFor(view);
+        if (waits != null) {
+            return waits;
+        }
+        if (group.replicas(view).isEmpty()) {
+            return noReplica(view);
+        }
+        if (view.trial() == null || !view.announced()) {
+            return STANDBY + "this node runs another release, and has not finished its trial with the group's state";
+        }
+        long desired = group.desired(view);
+        return desired == view.ledger().active() && view.ledger().pending() == null
+                ? null
+                : STANDBY + "the group is switching to release " + ReleaseLedger.name(desired) + lastAbort(view);
+    }
+
+    private String noReplica(ReleaseView view) {
+        return STANDBY + "this node is on standby, and reaches no node of the active release "
+                + ReleaseLedger.name(view.ledger().active());
+    }
+
+    private static String lastAbort(ReleaseView view) {
+        String reason = view.ledger().abortReason();
+        return reason.isEmpty() ? "" : "; the last switch was aborted, " + reason;
+    }
+
+    /** Returns what keeps a switch from beginning or ending until an operator acts, or null. */
+    @Nullable
+    String waitsFor(ReleaseView view) {
+        ReleaseLedger ledger = view.ledger();
+        Switch pending = ledger.pending();
+        boolean served = view.replica() || !group.replicas(view).isEmpty();
+        if (pending != null) {
+            return stalled && !served && !pending.base().isComplete() ? withoutBase(ledger, pending) : null;
+        }
+        String own = problem(view);
+        if (own != null) {
+            return failedTrial(group.own(), group.node().config().node().id(), own);
+        }
+        return served && needsTrial(view) && group.desired(view) == group.own() ? awaitsApproval(view) : null;
+    }
+
+    private static String withoutBase(ReleaseLedger ledger, Switch pending) {
+        return WAITS + "the switch to release " + ReleaseLedger.name(pending.target())
+                + " waits for a node of release " + ReleaseLedger.name(ledger.active())
+                + ", because no snapshot here or on a reachable member covers its writes up to index "
+                + pending.lastCommand() + ". Start the previous build on one node, as 'kubectl rollout undo' does."
+                + " 'muster release force' replays these writes with the new code instead";
+    }
+
+    private static String failedTrial(long release, String node, String problem) {
+        return TRIAL_FAILED + "release " + ReleaseLedger.name(release) + " on node '" + node
+                + "' cannot take the state: " + problem;
+    }
+
+    @Nullable
+    String warning() {
+        ReleaseView view = group.view();
+        if (view.ledger().active() == 0) {
+            String found = obstacle.get();
+            if (found != null) {
+                return NOT_IN_FORCE + "muster.release is not in force yet, because " + found
+                        + ". Until all members run this build with the key, do not change a write";
+            }
+            return view.ledger().aborts() == 0 ? null : NOT_IN_FORCE + "no release has opened yet" + lastAbort(view);
+        }
+        String waits = waitsFor(view);
+        if (waits != null) {
+            return waits;
+        }
+        return view.ledger().announcements().entrySet().stream()
+                .filter(each -> !each.getValue().problem().isEmpty())
+                .map(each -> failedTrial(
+                        each.getValue().release(),
+                        ReleasedGroup.nameOf(view, each.getKey()),
+                        each.getValue().problem()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Runs for every write on the leader, so the usual case does no more than read fields. */
+    @Nullable
+    String whyWritesWait() {
+        ReleaseView view = group.view();
+        ReleaseLedger ledger = view.ledger();
+        if (ledger.pending() != null || !view.replica()) {
+            String waits = waitsFor(view);
+            if (waits != null) {
+                return waits;
+            }
+            return STANDBY
+                    + (ledger.pending() != null
+                            ? "the group is switching to another release"
+                            : "the leader is on standby, and has not found a node of the active release to lead");
+        }
+        if (!enabled && ledger.isEmpty()) {
+            return null;
+        }
+        if (group.state().isReplaying()) {
+            return STANDBY + "the leader is replaying its log, and does not know the active release yet";
+        }
+        return ledger.active() == 0 && enabled && group.state().lastCommand() == 0 && obstacle.get() == null
+                ? STANDBY + "the first release is opening" + lastAbort(view)
+                : null;
+    }
+
+    /** Returns the status, or null if the group has neither the key nor a release. */
+    @Nullable
+    ReleaseStatus status() {
+        ReleaseView view = group.view();
+        ReleaseLedger ledger = view.ledger();
+        if (!enabled && ledger.isEmpty()) {
+            return null;
+        }
+        Switch pending = ledger.pending();
+        long next = pending == null ? group.desired(view) : pending.target();
+        List<ReleaseStatus.Node> nodes = group.holders(view).stream()
+                .map(key -> node(view, key))
+                .sorted(Comparator.comparing(ReleaseStatus.Node::id))
+                .toList();
+        return new ReleaseStatus(
+                group.name(),
+                ledger.active() == 0 ? null : ReleaseLedger.name(ledger.active()),
+                ledger.opened(),
+                next == ledger.active() ? null : ReleaseLedger.name(next),
+                pending == null ? null : progress(pending),
+                warning(),
+                nodes);
+    }
+
+    private ReleaseStatus.Node node(ReleaseView view, long key) {
+        ReleaseLedger ledger = view.ledger();
+        ReleaseLedger.Announcement logged = ledger.announcements().get(key);
+        long release = key == group.node().self() ? group.own() : logged == null ? 0 : logged.release();
+        return new ReleaseStatus.Node(
+                ReleasedGroup.nameOf(view, key),
+                release == 0 ? null : ReleaseLedger.name(release),
+                ledger.active() != 0 && release != 0 && release != ledger.active(),
+                logged == null || logged.problem().isEmpty() ? null : logged.problem());
+    }
+
+    private static String progress(Switch pending) {
+        Switch.Base base = pending.base();
+        if (base.attempt() == 0) {
+            return "waiting for the state";
+        }
+        return base.isComplete()
+                ? "loading the state"
+                : "copying the state, " + base.received() + " of " + base.total() + " bytes";
+    }
+}

@@ -1,0 +1,74 @@
+package io.muster.node.release;
+
+import io.muster.node.env.NodeLogger;
+import io.muster.node.state.ReleaseView;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Logs each change in the releases of one group once. Confined to the agent. */
+final class ReleaseLog {
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    private final ReleasedGroup group;
+    private final ReleaseHealth health;
+    private long seal;
+    private long sealedAt;
+    private long resolved;
+    private @Nullable String warning;
+
+    ReleaseLog(ReleasedGroup group, ReleaseHealth health) {
+        this.group = group;
+        this.health = health;
+    }
+
+    void update(ReleaseView view) {
+        ReleaseLedger ledger = view.ledger();
+        if (group.state().isReplaying()) {
+            return;
+        }
+        if (ledger.resolved() != resolved) {
+            resolved = ledger.resolved();
+            logOutcome(view);
+            seal = 0;
+        }
+        Switch pending = ledger.pending();
+        if (pending != null && pending.seal() != seal) {
+            seal = pending.seal();
+            sealedAt = group.now();
+            LOG.log(
+                    Level.INFO,
+                    "group " + group.name() + " pauses its writes at index " + seal + " to switch to release "
+                            + ReleaseLedger.name(pending.target()));
+        }
+        String current = health.warning();
+        if (current != null && !Objects.equals(current, warning)) {
+            LOG.log(Level.WARNING, current + " (group " + group.name() + ")");
+        }
+        warning = current;
+    }
+
+    private void logOutcome(ReleaseView view) {
+        ReleaseLedger ledger = view.ledger();
+        String pause = seal == 0 ? "" : " after a pause of " + (group.now() - sealedAt) / 1_000_000 + " ms";
+        if (ledger.opened() != resolved) {
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0612 group " + group.name() + " has aborted a switch" + pause + ", "
+                            + ledger.abortReason());
+        }
+        if (ledger.active() != 0) {
+            String role = view.replica()
+                    ? "this node applies its writes"
+                    : "this node runs release " + ReleaseLedger.name(group.own()) + " and is on standby";
+            LOG.log(
+                    Level.INFO,
+                    "release " + ReleaseLedger.name(ledger.active()) + " of group " + group.name() + " opened at index "
+                            + ledger.opened() + (ledger.opened() == resolved ? pause : "") + "; " + role);
+        }
+    }
+}

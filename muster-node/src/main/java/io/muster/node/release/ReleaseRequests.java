@@ -1,0 +1,106 @@
+package io.muster.node.release;
+
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.raft.EntryId;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends and answers the requests between nodes that releases need. A request is a sequence of MessagePack values: the
+ * operation, the group's id, and the arguments.
+ *
+ * <pre>
+ * 1 release                        the release of the node, or 0 if it lacks the key
+ * 2 snapshot, int least index      int index, int term, bin members of its newest snapshot; or nothing
+ * 3 read, 4 rest of an answer      see {@link ReplicaReads}
+ * </pre>
+ */
+final class ReleaseRequests {
+
+    static final String TOPIC = "muster.release";
+    static final int READ = 3;
+    static final int REST = 4;
+
+    private static final int RELEASE = 1;
+    private static final int SNAPSHOT = 2;
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Map<Integer, ReleasedGroup> groups;
+    private final boolean enabled;
+    private final ReplicaReads reads = new ReplicaReads();
+
+    ReleaseRequests(Map<Integer, ReleasedGroup> groups, boolean enabled) {
+        this.groups = groups;
+        this.enabled = enabled;
+    }
+
+    static CompletableFuture<byte[]> send(
+            ReleasedGroup group, String node, int operation, Duration timeout, Consumer<Packer> arguments) {
+        Packer out = new Packer();
+        out.integer(operation);
+        out.integer(group.id());
+        arguments.accept(out);
+        return group.requests().send(node, TOPIC, out.toByteArray(), timeout);
+    }
+
+    static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, Duration timeout) {
+        return group.host().system().withCallbacks(() -> send(group, node, RELEASE, timeout, out -> {}));
+    }
+
+    static long release(byte[] answer) {
+        return new Unpacker(answer).integer();
+    }
+
+    /** Asks a replica for the header of a snapshot that covers an index. The replica takes one if it has none. */
+    static CompletableFuture<byte[]> askSnapshot(ReleasedGroup group, String node, long least) {
+        return group.host()
+                .system()
+                .withCallbacks(() -> send(group, node, SNAPSHOT, SNAPSHOT_TIMEOUT, out -> out.integer(least)));
+    }
+
+    static @Nullable SnapshotMark mark(byte[] answer) {
+        Unpacker in = new Unpacker(answer);
+        return answer.length == 0
+                ? null
+                : new SnapshotMark(new EntryId(in.integer(), in.integer()), Payload.wrap(in.binary()));
+    }
+
+    CompletableFuture<byte[]> answer(byte[] request) {
+        Unpacker in = new Unpacker(request);
+        int operation = in.integer(RELEASE, REST);
+        ReleasedGroup group = groups.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
+        if (group == null) {
+            throw new IllegalArgumentException("this node has no such group with releases");
+        }
+        return switch (operation) {
+            case RELEASE -> {
+                Packer out = new Packer();
+                out.integer(enabled ? group.own() : 0);
+                yield CompletableFuture.completedFuture(out.toByteArray());
+            }
+            case SNAPSHOT ->
+                group.snapshotIndex() >= in.integer() || !group.view().replica()
+                        ? CompletableFuture.completedFuture(newest(group))
+                        : group.takeSnapshot().thenApply(stored -> newest(group));
+            case READ -> reads.read(group, in);
+            default -> CompletableFuture.completedFuture(reads.rest(group, in));
+        };
+    }
+
+    private static byte[] newest(ReleasedGroup group) {
+        SnapshotMark mark = group.newestSnapshot();
+        Packer out = new Packer();
+        if (mark != null) {
+            out.integer(mark.last().index());
+            out.integer(mark.last().term());
+            out.binary(mark.members().toArray());
+        }
+        return out.toByteArray();
+    }
+}

@@ -1,0 +1,186 @@
+package io.muster.node.release;
+
+import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.Requests;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.node.state.NoLocalStateException;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionTokenException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs the reads of standbys on this replica. An answer that exceeds a response is kept until the standby has fetched
+ * the rest. Thread-safe.
+ *
+ * <pre>
+ * read    str level, int staleness ms, int timeout ms, int seen index, bin query; an empty query asks for the state
+ * answer  int outcome, then for ANSWERED: int index, int log time, int handle, int size, bin first part
+ *         otherwise: str reason
+ * rest    int handle, int offset; the answer is the next part as it is
+ * </pre>
+ */
+final class ReplicaReads {
+
+    static final int ANSWERED = 0;
+    /** The active release does not know the query. */
+    static final int UNKNOWN_QUERY = 1;
+    /** The read failed here, but may succeed later or on another replica. */
+    static final int UNAVAILABLE = 2;
+    /** The read would fail on every replica. */
+    static final int REFUSED = 3;
+
+    static final int INVALID_TOKEN = 4;
+
+    /** The largest state that a standby copies for one read. */
+    static final int COPY_BYTES_MAX = 4 << 20;
+
+    private static final int PART_BYTES = Requests.BODY_BYTES_MAX - 1024;
+    private static final long KEPT_BYTES_MAX = 2L * Packer.BYTES_MAX;
+    private static final long KEEP_NANOS = Duration.ofSeconds(10).toNanos();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Kept(byte[] bytes, long until) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Result(long index, long millis, byte[] bytes) {}
+
+    /** Ends a query that cannot be answered. */
+    private static final class Declined extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        private final int outcome;
+
+        Declined(int outcome, String reason) {
+            super(reason, null, false, false);
+            this.outcome = outcome;
+        }
+    }
+
+    // Guarded by this.
+    private final Map<Long, Kept> kept = new HashMap<>();
+    private long handles;
+
+    CompletableFuture<byte[]> read(ReleasedGroup group, Unpacker in) {
+        Consistency level = Consistency.valueOf(in.string());
+        Duration staleness = Duration.ofMillis(in.integer());
+        Duration timeout = Duration.ofMillis(in.integer());
+        ReadOptions options =
+                level == Consistency.BOUNDED ? ReadOptions.bounded(staleness, timeout) : ReadOptions.of(level, timeout);
+        long seen = in.integer();
+        byte[] query = in.binary();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        group.host().start("muster-read", () -> {
+            try {
+                answer.complete(answer(group, options, seen, query));
+            } catch (RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        });
+        return answer;
+    }
+
+    private byte[] answer(ReleasedGroup group, ReadOptions options, long seen, byte[] query) {
+        try {
+            Result result = group.local()
+                    .handle()
+                    .reads()
+                    .readLocally(
+                            options,
+                            seen,
+                            () -> new Result(
+                                    group.state().applied(), group.tasks().logMillis(), run(group, query)));
+            return encode(group, result);
+        } catch (Declined e) {
+            return refusal(e.outcome, e);
+        } catch (SessionTokenException e) {
+            return refusal(INVALID_TOKEN, e);
+        } catch (NoLocalStateException | MusterException e) {
+            return refusal(UNAVAILABLE, e);
+        }
+    }
+
+    private static byte[] run(ReleasedGroup group, byte[] query) {
+        if (query.length == 0) {
+            return copy(group);
+        }
+        byte[] result = group.state().release().code().query(query);
+        if (result == null) {
+            throw new Declined(UNKNOWN_QUERY, "");
+        }
+        return result;
+    }
+
+    private static byte[] copy(ReleasedGroup group) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (count + length > COPY_BYTES_MAX) {
+                    throw new Declined(REFUSED, "the state exceeds " + (COPY_BYTES_MAX >> 20) + " MiB");
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+        try {
+            group.state().handler().save(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
+
+    private static byte[] refusal(int outcome, RuntimeException why) {
+        Packer out = new Packer();
+        out.integer(outcome);
+        out.string(String.valueOf(why.getMessage()));
+        return out.toByteArray();
+    }
+
+    private byte[] encode(ReleasedGroup group, Result result) {
+        int part = partBytes(group);
+        Packer out = new Packer();
+        out.integer(ANSWERED);
+        out.integer(result.index);
+        out.integer(result.millis);
+        out.integer(result.bytes.length > part ? keep(result.bytes, group.now()) : 0);
+        out.integer(result.bytes.length);
+        out.binary(result.bytes, 0, Math.min(part, result.bytes.length));
+        return out.toByteArray();
+    }
+
+    private static int partBytes(ReleasedGroup group) {
+        return Math.min(PART_BYTES, group.node().config().limits().frameSize() / 2);
+    }
+
+    private synchronized long keep(byte[] bytes, long now) {
+        kept.values().removeIf(each -> each.until - now < 0);
+        if (kept.values().stream().mapToLong(each -> each.bytes.length).sum() + bytes.length > KEPT_BYTES_MAX) {
+            throw new Declined(UNAVAILABLE, "too many large answers are under way");
+        }
+        // The time keeps a handle of an earlier process from naming another answer.
+        handles = Math.max(handles + 1, now);
+        kept.put(handles, new Kept(bytes, now + KEEP_NANOS));
+        return handles;
+    }
+
+    synchronized byte[] rest(ReleasedGroup group, Unpacker in) {
+        long handle = in.integer();
+        Kept answer = kept.get(handle);
+        if (answer == null) {
+            throw new IllegalStateException("the answer is no longer kept");
+        }
+        int offset = in.integer(0, answer.bytes.length);
+        int end = Math.min(answer.bytes.length, offset + partBytes(group));
+        if (end == answer.bytes.length) {
+            kept.remove(handle);
+        }
+        return Arrays.copyOfRange(answer.bytes, offset, end);
+    }
+}

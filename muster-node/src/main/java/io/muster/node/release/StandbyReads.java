@@ -1,0 +1,201 @@
+package io.muster.node.release;
+
+import io.muster.CallInterruptedException;
+import io.muster.ClusterStatus.Phase;
+import io.muster.NotReadyException;
+import io.muster.Requests;
+import io.muster.codec.Unpacker;
+import io.muster.node.call.LockedSection;
+import io.muster.node.client.ReadRouter;
+import io.muster.node.state.NoLocalStateException;
+import io.muster.node.state.ReleaseView;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionTokenException;
+import io.muster.release.PortableQuery;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the reads of a standby to a replica, which runs them with the active release's code. A read that cannot be
+ * sent, or that this code lacks, runs here on a copy of the state. Thread-safe.
+ *
+ * @param ended tells whether the node has stopped or halted
+ */
+record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier ended) implements ReadRouter {
+
+    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final byte[] STATE = {};
+
+    /** The encoded answer of a replica, and the position of the state that gave it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Answer(long index, long millis, byte[] bytes) {}
+
+    /** Signals that a replica has not answered, so that the read is tried again. */
+    private static final class Unanswered extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Unanswered(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    @Override
+    public boolean isRemote() {
+        return !group.view().replica();
+    }
+
+    @Override
+    public <T extends @Nullable Object> T read(
+            ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local) {
+        LockedSection.forbid("a read of a group on standby");
+        long deadline = group.now() + options.timeout().toNanos();
+        String reason = "no node of the active release can be reached";
+        try {
+            for (int attempt = 0; !ended.getAsBoolean() && (attempt == 0 || deadline - group.now() > 0); attempt++) {
+                ReleaseView view = group.view();
+                List<Long> replicas = group.replicas(view);
+                try {
+                    if (view.replica()) {
+                        return local.get();
+                    } else if (!replicas.isEmpty()) {
+                        String node = ReleasedGroup.nameOf(view, replicas.get(attempt % replicas.size()));
+                        return new Call(node, options, seen, deadline).run(query, onIndex);
+                    }
+                } catch (NoLocalStateException e) {
+                    reason = "this node cannot use its state until a switch ends or it has reached the leader";
+                } catch (Unanswered e) {
+                    reason = String.valueOf(e.getMessage());
+                }
+                group.host().sleep(PAUSE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        }
+        throw new NotReadyException(
+                Phase.RUNNING,
+                Objects.requireNonNullElse(health.waitsFor(group.view()), "MUSTER-0610 " + reason),
+                null);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> async(Supplier<T> read) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        group.host().start("muster-read", () -> {
+            try {
+                result.complete(read.get());
+            } catch (Throwable e) {
+                group.host().system().rethrowIfFatal(e);
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
+    /** One attempt of a read on one replica. */
+    private final class Call {
+        private final String node;
+        private final ReadOptions options;
+        private final long seen;
+        private final long deadline;
+
+        Call(String node, ReadOptions options, long seen, long deadline) {
+            this.node = node;
+            this.options = options;
+            this.seen = seen;
+            this.deadline = deadline;
+        }
+
+        <T extends @Nullable Object> T run(Supplier<T> query, LongConsumer onIndex)
+                throws Unanswered, InterruptedException {
+            if (query instanceof PortableQuery<T> portable) {
+                byte[] encoded = portable.encode();
+                Answer answer =
+                        encoded == null || encoded.length > Requests.BODY_BYTES_MAX - 1024 ? null : ask(encoded);
+                if (answer != null) {
+                    onIndex.accept(answer.index);
+                    return portable.decode(answer.bytes);
+                }
+            }
+            Answer copy = Objects.requireNonNull(ask(STATE));
+            boolean[] loaded = {false};
+            try {
+                return group.tasks().readCopy(copy.bytes, copy.index, copy.millis, left().toNanos(), () -> {
+                    loaded[0] = true;
+                    onIndex.accept(copy.index);
+                    return query.get();
+                });
+            } catch (UncheckedIOException e) {
+                throw loaded[0]
+                        ? e
+                        : cannotRun("this release cannot load it: "
+                                + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            }
+        }
+
+        private Duration left() {
+            return Duration.ofMillis(Math.max(1, (deadline - group.now()) / 1_000_000));
+        }
+
+        /** Returns the replica's answer, or null if the active release does not know the query. */
+        private @Nullable Answer ask(byte[] query) throws Unanswered, InterruptedException {
+            Duration left = left();
+            Unpacker in = new Unpacker(await(ReleaseRequests.send(group, node, ReleaseRequests.READ, left, out -> {
+                out.string(options.level().name());
+                out.integer(options.maxStaleness().orElse(Duration.ZERO).toMillis());
+                out.integer(left.toMillis());
+                out.integer(seen);
+                out.binary(query);
+            })));
+            return switch (in.integer(0, Integer.MAX_VALUE)) {
+                case ReplicaReads.ANSWERED -> new Answer(in.integer(), in.integer(), whole(in));
+                case ReplicaReads.UNKNOWN_QUERY -> null;
+                case ReplicaReads.REFUSED -> throw cannotRun(in.string());
+                case ReplicaReads.INVALID_TOKEN ->
+                    throw new SessionTokenException("position " + seen + " lies ahead of all that is committed");
+                default -> throw new Unanswered("replica '" + node + "' says: " + in.string());
+            };
+        }
+
+        private byte[] whole(Unpacker in) throws Unanswered, InterruptedException {
+            long handle = in.integer();
+            long size = in.integer();
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            all.writeBytes(in.binary());
+            while (all.size() < size) {
+                all.writeBytes(await(ReleaseRequests.send(group, node, ReleaseRequests.REST, left(), out -> {
+                    out.integer(handle);
+                    out.integer(all.size());
+                })));
+            }
+            return all.toByteArray();
+        }
+
+        private byte[] await(CompletableFuture<byte[]> answer) throws Unanswered, InterruptedException {
+            try {
+                return group.host().await(answer, left().plusSeconds(1));
+            } catch (ExecutionException | TimeoutException e) {
+                throw new Unanswered("replica '" + node + "' has not answered: "
+                        + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            }
+        }
+
+        private NotReadyException cannotRun(String why) {
+            return new NotReadyException(
+                    Phase.RUNNING,
+                    "MUSTER-0610 this node is on standby, and the active release cannot run this read. It would need a"
+                            + " copy of the state, but " + why + ". Call it when this node's release is active",
+                    null);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.muster.node.release;
+
+import io.muster.log.LogDevice;
+import io.muster.record.RecordFormat;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file that a replica leaves at an orderly stop, as proof that it has applied no later command. It exists only
+ * while the node cannot apply commands of that release, so a start with the same release deletes it first. A damaged
+ * file proves nothing and is ignored.
+ *
+ * <pre>
+ * snap/GROUP.stop   directory id u64 | release u64 | opened u64 | last command u64 | crc32c u32
+ * </pre>
+ *
+ * @param directoryId the id of the data directory, which changes if the cluster finds it to be an old copy
+ * @param opened the index at which the release opened
+ */
+record StopRecord(long directoryId, long release, long opened, long lastCommand) {
+
+    private static final String DIRECTORY = "snap";
+    private static final int CONTENT = 4 * Long.BYTES;
+
+    private static String name(int group) {
+        return "%s/%08x.stop".formatted(DIRECTORY, group);
+    }
+
+    /** Returns the record of a starting node if it still holds, and otherwise deletes it durably. */
+    static @Nullable StopRecord recover(LogDevice files, ReleasedGroup group, long directoryId) {
+        if (!files.exists(name(group.id()))) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.allocate(CONTENT + Integer.BYTES);
+        try (LogDevice.File file = files.open(name(group.id()))) {
+            file.read(0, in);
+        }
+        StopRecord found = new StopRecord(in.getLong(0), in.getLong(8), in.getLong(16), in.getLong(24));
+        if (in.getInt(CONTENT) == RecordFormat.crc(in, 0, CONTENT)
+                && found.directoryId == directoryId
+                && found.release != group.own()) {
+            return found;
+        }
+        delete(files, group.id());
+        return null;
+    }
+
+    private static void delete(LogDevice files, int group) {
+        files.delete(name(group));
+        files.forceDirectory(DIRECTORY);
+    }
+
+    void write(LogDevice files, int group) {
+        if (files.exists(name(group))) {
+            delete(files, group);
+        }
+        ByteBuffer out = ByteBuffer.allocate(CONTENT + Integer.BYTES);
+        out.putLong(directoryId).putLong(release).putLong(opened).putLong(lastCommand);
+        out.putInt(CONTENT, RecordFormat.crc(out, 0, CONTENT));
+        try (LogDevice.File file = files.create(name(group), 0)) {
+            file.write(0, out.clear());
+            file.force();
+        }
+        files.forceDirectory(DIRECTORY);
+    }
+}

@@ -1,0 +1,194 @@
+package io.muster.node.state;
+
+import io.muster.CallInterruptedException;
+import io.muster.apply.ReplicatedState;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.LockedSection;
+import io.muster.raft.Entry;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.release.ChunkBuffer;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import io.muster.release.Trial;
+import io.muster.snapshot.SnapshotReader;
+import io.muster.snapshot.SnapshotStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a release that use a group's handler or read its snapshots. They run on the applier, except for {@link
+ * #readCopy}. A step that fails completes its future exceptionally and leaves the node running.
+ *
+ * @param chunkBytes the size of the chunks of a base
+ */
+public record ReleaseTasks(
+        int group, ReleasedState state, Mailbox<ApplyTask> applier, SnapshotStore store, int chunkBytes) {
+
+    private interface Step<T> {
+        T run(ApplyProgress progress) throws IOException;
+    }
+
+    private <T> CompletableFuture<T> submit(Step<T> step) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean queued = applier.offer(new ApplyTask.Run(group, state, progress -> {
+            try {
+                result.complete(step.run(progress));
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                result.completeExceptionally(e);
+            }
+        }));
+        return queued ? result : CompletableFuture.failedFuture(new IllegalStateException("the node is stopping"));
+    }
+
+    private SnapshotReader open(SnapshotMark mark) {
+        return store.read(group, mark.last())
+                .orElseThrow(() -> new IllegalStateException("the snapshot at " + mark.last() + " is gone"));
+    }
+
+    private <T> Step<T> exclusively(Step<T> step) {
+        return progress -> {
+            LockedSection section = LockedSection.enter();
+            state.lock().lockWrite();
+            try {
+                return step.run(progress);
+            } finally {
+                Thread.interrupted();
+                state.publish();
+                state.lock().unlockWrite();
+                section.leave();
+            }
+        };
+    }
+
+    /** Loads a stored snapshot of the active release on a standby, and publishes the outcome in the view. */
+    public CompletableFuture<Boolean> tryOut(SnapshotMark mark) {
+        return submit(exclusively(progress -> {
+            try (SnapshotReader reader = open(mark)) {
+                if (mark.last().index() >= state.tracker().ledger().opened()) {
+                    state.tracker().tryOut(progress.with(reader));
+                }
+                return true;
+            }
+        }));
+    }
+
+    /** Encodes the state of this replica as the base of the switch that began at {@code seal}. */
+    public CompletableFuture<List<Payload>> baseOfState(long seal) {
+        return submit(progress -> {
+            requirePending(seal);
+            ChunkBuffer out = new ChunkBuffer(chunkBytes);
+            state.save(progress.with(out));
+            return out.finish();
+        });
+    }
+
+    /** Reads a stored snapshot as a base. */
+    public CompletableFuture<List<Payload>> baseOfSnapshot(SnapshotMark mark) {
+        return submit(progress -> {
+            try (SnapshotReader reader = open(mark)) {
+                ChunkBuffer out = new ChunkBuffer(chunkBytes);
+                reader.transferTo(progress.with(out));
+                return out.finish();
+            }
+        });
+    }
+
+    /**
+     * Makes a base by applying entries of another release with this standby's code.
+     *
+     * @param from the snapshot to begin with, or null if the entries begin at index 1
+     */
+    public CompletableFuture<List<Payload>> baseOfReplay(long seal, @Nullable SnapshotMark from, List<Entry> entries) {
+        return submit(exclusively(progress -> {
+            ReleaseLedger ledger = requirePending(seal);
+            if (!state.tracker().isHandlerFree()) {
+                throw new IllegalStateException("the switch has got its base meanwhile");
+            }
+            ReplicatedState replay = state.state().sibling();
+            replay.releases().standInForAll();
+            if (from != null) {
+                try (SnapshotReader reader = open(from)) {
+                    replay.load(progress.with(reader));
+                }
+            }
+            for (Entry entry : entries) {
+                progress.recordProgress();
+                replay.apply(entry);
+            }
+            Trial loaded = replay.releases().trial();
+            String problem = loaded == null
+                    ? null
+                    : loaded.problem(ledger.acceptsLossBy(state.release().id()));
+            if (problem != null) {
+                throw new IllegalStateException(problem);
+            }
+            ChunkBuffer out = new ChunkBuffer(chunkBytes);
+            replay.save(progress.with(out));
+            return out.finish();
+        }));
+    }
+
+    private ReleaseLedger requirePending(long seal) {
+        ReleaseLedger ledger = state.tracker().ledger();
+        Switch pending = ledger.pending();
+        if (pending == null || pending.seal() != seal) {
+            throw new IllegalStateException("the switch has ended");
+        }
+        return ledger;
+    }
+
+    /**
+     * Runs a query of a standby on the caller's thread, on a copy of the application's state from a replica.
+     *
+     * @param index the index of the copy
+     * @param millis the log time of the copy
+     * @param nanos how long to wait for the handler
+     * @throws NoLocalStateException if the handler is in use
+     * @throws UncheckedIOException if this release cannot load the copy
+     */
+    public <T extends @Nullable Object> T readCopy(
+            byte[] copy, long index, long millis, long nanos, Supplier<T> query) {
+        try {
+            if (!state.lock().lockWrite(nanos)) {
+                throw new NoLocalStateException();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        }
+        LockedSection section = LockedSection.enter();
+        try {
+            if (!state.tracker().isHandlerFree()) {
+                throw new NoLocalStateException();
+            }
+            load(copy, index, millis);
+            return query.get();
+        } finally {
+            state.lock().unlockWrite();
+            section.leave();
+        }
+    }
+
+    private void load(byte[] copy, long index, long millis) {
+        try {
+            state.release()
+                    .code()
+                    .adopt(
+                            () -> state.handler().load(new ByteArrayInputStream(copy)),
+                            state.state().sibling().migrationContext(index, millis));
+        } catch (IOException | RuntimeException e) {
+            throw new UncheckedIOException(new IOException(e.getMessage(), e));
+        }
+    }
+
+    /** Returns the log time of the state. Call only inside a query. */
+    public long logMillis() {
+        return state.state().logMillis();
+    }
+}

@@ -1,0 +1,29 @@
+package io.muster.node.state;
+
+import io.muster.raft.Membership;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Trial;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the applier publishes about the releases of one group.
+ *
+ * @param members the members as of the last applied entry
+ * @param replica whether this node applies commands; otherwise it is on standby
+ * @param announced whether this process has applied its own announcement, and so all that earlier processes applied
+ * @param confirmed whether it has also seen the end of every switch that began before that announcement
+ * @param base the outcome of loading the base of the pending switch, or null
+ * @param trial the outcome of this standby's last trial, or null
+ */
+public record ReleaseView(
+        ReleaseLedger ledger,
+        Membership members,
+        boolean replica,
+        boolean announced,
+        boolean confirmed,
+        @Nullable Trial base,
+        @Nullable Trial trial) {
+
+    static final ReleaseView INITIAL =
+            new ReleaseView(ReleaseLedger.EMPTY, Membership.NONE, true, false, false, null, null);
+}

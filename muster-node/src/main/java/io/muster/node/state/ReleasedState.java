@@ -1,0 +1,279 @@
+package io.muster.node.state;
+
+import io.muster.apply.Applied;
+import io.muster.apply.ReleaseTracker;
+import io.muster.node.call.WriteGate;
+import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.env.NoticeHub;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.release.LocalRelease;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import io.muster.spi.CommandHandler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a group that can switch between releases. It decides when this node serves reads and takes snapshots,
+ * and publishes a {@link ReleaseView}. Until the log has a release entry, it behaves like its superclass.
+ */
+public final class ReleasedState extends GroupStateMachine implements WriteGate {
+
+    private static final long MISSED_NANOS = 1_000_000_000L;
+
+    /** The component that acts on the view and explains it. Any thread may call its methods. */
+    public interface Observer {
+        void onChange();
+
+        /** Returns why this node is not ready, starting with an error code, or null. */
+        @Nullable
+        String unready(boolean quorum);
+
+        /** Returns what needs an operator's attention, starting with an error code, or null. */
+        @Nullable
+        String warning();
+
+        /** Returns why a leader with this view makes writes wait, or null. */
+        @Nullable
+        String whyWritesWait();
+    }
+
+    private final LocalRelease release;
+    private final EntryId stored;
+    private final AtomicBoolean snapshotDeferred = new AtomicBoolean();
+    private @Nullable Observer observer;
+    private long self;
+    private long incarnation;
+
+    // Written under the exclusive lock.
+    private boolean announced;
+    private boolean confirmed;
+    // Whether the state holds more than the snapshot with which this process started.
+    private boolean advanced;
+    private @Nullable SnapshotMark atSeal;
+    private long opened;
+    private long missedAt;
+    private boolean missed;
+    private Payload encodedMembers = Payload.EMPTY;
+
+    private volatile ReleaseView view = ReleaseView.INITIAL;
+    private volatile long lastCommand;
+
+    /**
+     * Creates the empty state.
+     *
+     * @param stored the end of the log when this process started
+     */
+    public ReleasedState(
+            String group, CommandHandler handler, NoticeHub notices, LocalRelease release, EntryId stored) {
+        super(group, handler, notices, release);
+        this.release = release;
+        this.stored = stored;
+        this.missedAt = release.nanoTime() - MISSED_NANOS;
+    }
+
+    /** Sets the observer and the identity of this process. Must be called before the first entry is applied. */
+    public void observe(Observer listener, long member, long process) {
+        observer = listener;
+        self = member;
+        incarnation = process;
+    }
+
+    public LocalRelease release() {
+        return release;
+    }
+
+    public ReleaseView view() {
+        return view;
+    }
+
+    /** Returns the index of the last entry that may have changed the application's state, or 0. */
+    public long lastCommand() {
+        return lastCommand;
+    }
+
+    /** Returns whether entries that were in the log at the start have yet to be applied or replaced. */
+    public boolean isReplaying() {
+        return applied() < stored.index() && term() <= stored.term();
+    }
+
+    /** Returns whether a state is on standby. */
+    public static boolean isStandby(GroupStateMachine state) {
+        return state instanceof ReleasedState released && !released.view.replica();
+    }
+
+    ReleaseTracker tracker() {
+        return state().releases();
+    }
+
+    @Override
+    public Applied[] apply(List<Entry> entries, Runnable onProgress) {
+        tracker().reportProgressTo(onProgress);
+        long before = opened;
+        Applied[] results = super.apply(entries, onProgress);
+        if (opened != before) {
+            notices().reset(applied());
+        }
+        return results;
+    }
+
+    @Override
+    void onApplied(Entry entry) {
+        ReleaseTracker tracker = tracker();
+        if (tracker.lastCommand() == entry.index() && entry.kind() == EntryKind.COMMAND) {
+            advanced = true;
+            missed |= !tracker.isReplica();
+        } else {
+            follow(tracker.ledger());
+        }
+    }
+
+    private void follow(ReleaseLedger ledger) {
+        Switch pending = ledger.pending();
+        if (pending == null) {
+            atSeal = null;
+        } else if (pending.seal() == lastIndex()) {
+            atSeal = super.mark();
+        }
+        ReleaseLedger.Announcement own = ledger.announcements().get(self);
+        announced |= own != null && own.incarnation() == incarnation;
+        confirmed |= announced && pending == null;
+        if (ledger.opened() != opened) {
+            opened = ledger.opened();
+            DivergenceDetector detector = detector();
+            if (detector != null) {
+                detector.onRestored(state().logMillis());
+            }
+        }
+    }
+
+    @Override
+    void restore(SnapshotMark mark, InputStream in) throws IOException {
+        boolean first = applied() == 0 && mark.last().index() <= stored.index();
+        lock().lockWrite();
+        try {
+            super.restore(mark, in);
+            advanced |= !first;
+            follow(tracker().ledger());
+            publish();
+        } finally {
+            lock().unlockWrite();
+        }
+    }
+
+    @Override
+    void endBatch(Entry first, Entry end) {
+        if (tracker().isReplica() && tracker().loadedBase() == null) {
+            super.endBatch(first, end);
+            return;
+        }
+        long now = release.nanoTime();
+        boolean notifies = missed && now - missedAt >= MISSED_NANOS;
+        if (notifies) {
+            missed = false;
+            missedAt = now;
+        }
+        release.code().passed(end.index(), notifies);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Runs for every batch; these objects are replaced when they change.
+    void publish() {
+        ReleaseTracker tracker = tracker();
+        lastCommand = tracker.lastCommand();
+        ReleaseView old = view;
+        boolean same = old.ledger() == tracker.ledger()
+                && encodedMembers == members()
+                && old.replica() == tracker.isReplica()
+                && old.announced() == announced
+                && old.confirmed() == confirmed
+                && old.base() == tracker.loadedBase()
+                && old.trial() == tracker.trial();
+        if (!same) {
+            view = new ReleaseView(
+                    tracker.ledger(),
+                    encodedMembers == members() ? old.members() : Membership.decode(members()),
+                    tracker.isReplica(),
+                    announced,
+                    confirmed,
+                    tracker.loadedBase(),
+                    tracker.trial());
+            encodedMembers = members();
+        }
+        super.publish();
+        if (!same && observer != null) {
+            observer.onChange();
+        }
+    }
+
+    /**
+     * Refuses a query unless this node is a replica whose commands are certain to last. An earlier process may have
+     * reported that it did not apply them, and a switch that this process has not reached yet may then drop them.
+     */
+    @Override
+    void checkReadable() {
+        ReleaseTracker tracker = tracker();
+        ReleaseLedger ledger = tracker.ledger();
+        boolean certain = confirmed || ledger.active() == 0 || (!advanced && ledger.pending() == null);
+        if (!tracker.isReplica() || tracker.loadedBase() != null || !certain) {
+            throw new NoLocalStateException();
+        }
+    }
+
+    @Override
+    public boolean isComparable() {
+        return tracker().isReplica() && tracker().ledger().pending() == null;
+    }
+
+    /** During a switch the state is that of the seal. The chunks after it must stay in the log. */
+    @Override
+    SnapshotMark mark() {
+        return Objects.requireNonNullElseGet(atSeal, super::mark);
+    }
+
+    /** Returns whether a snapshot that is due must be left out, because of a switch or because this is a standby. */
+    boolean defersSnapshot() {
+        boolean defers = !isComparable();
+        if (defers) {
+            snapshotDeferred.set(true);
+        }
+        return defers;
+    }
+
+    /** Returns whether a snapshot was left out since the last call. */
+    public boolean takeDeferredSnapshot() {
+        return snapshotDeferred.getAndSet(false);
+    }
+
+    /** Returns the header for a snapshot of a stopped replica, or null if it must not take one. */
+    public @Nullable SnapshotMark markAtStop() {
+        return view.replica() && view.base() == null && !isDiverged() && applied() > 0 ? mark() : null;
+    }
+
+    public @Nullable String unready(boolean quorum) {
+        return observer == null ? null : observer.unready(quorum);
+    }
+
+    public @Nullable String warning() {
+        return observer == null ? null : observer.warning();
+    }
+
+    @Override
+    public @Nullable String whyWritesWait() {
+        return observer == null ? null : observer.whyWritesWait();
+    }
+
+    @Override
+    public boolean hasActiveRelease() {
+        return view.ledger().active() != 0;
+    }
+}

@@ -1,0 +1,50 @@
+package io.muster.release;
+
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
+
+/** The release that this node runs in one group. Thread-safe. */
+public final class LocalRelease {
+
+    private static final long BITS = (1L << 48) - 1;
+    private static final long FNV_PRIME = 0x100000001b3L;
+
+    private final ApplicationCode code;
+    private final String text;
+    private final LongSupplier nanoTime;
+    private volatile long id;
+
+    /**
+     * Describes the code of one group.
+     *
+     * @param text what the configuration adds to the fingerprint
+     * @param nanoTime the monotonic clock with which trials are timed
+     */
+    public LocalRelease(ApplicationCode code, String text, LongSupplier nanoTime) {
+        this.code = code;
+        this.text = text;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Returns the code of the group's handler. */
+    public ApplicationCode code() {
+        return code;
+    }
+
+    /** Returns the monotonic time. */
+    public long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
+    /** Returns the positive number of the release. The first call reads class files, so only releases cause one. */
+    public long id() {
+        if (id == 0) {
+            long hash = code.fingerprint();
+            for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+                hash = (hash ^ (each & 0xff)) * FNV_PRIME;
+            }
+            id = Math.max(1, (hash ^ (hash >>> 32)) & BITS);
+        }
+        return id;
+    }
+}

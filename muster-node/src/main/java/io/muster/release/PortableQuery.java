@@ -1,0 +1,18 @@
+package io.muster.release;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query that a standby can send to a replica, which runs it with {@link ApplicationCode#query}.
+ *
+ * @param <T> the result type
+ */
+public interface PortableQuery<T extends @Nullable Object> extends Supplier<T> {
+
+    /** Returns the encoded query, or null if its arguments cannot be sent. */
+    byte @Nullable [] encode();
+
+    /** Decodes the result that a replica has returned. */
+    T decode(byte[] result);
+}

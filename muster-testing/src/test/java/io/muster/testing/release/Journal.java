@@ -1,0 +1,153 @@
+package io.muster.testing.release;
+
+import io.muster.ApplyContext;
+import io.muster.release.ApplicationCode;
+import io.muster.release.PortableQuery;
+import io.muster.spi.CommandHandler;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A state that lists every write with the build that applied it, so that a test can tell which history it is. */
+final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.Provider {
+
+    record Line(long write, Build build, long hash) {}
+
+    /** The length of the history and its last hash, which a write or a read returns. */
+    record Position(int length, long hash) {
+        byte[] encode() {
+            return ByteBuffer.allocate(12).putInt(length).putLong(hash).array();
+        }
+
+        static Position decode(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            return new Position(in.getInt(), in.getLong());
+        }
+    }
+
+    private final Build build;
+    private final int padding;
+    private final List<Line> lines = new ArrayList<>();
+
+    /** Creates an empty journal whose snapshots have {@code padding} more bytes than they need. */
+    Journal(Build build, int padding) {
+        this.build = build;
+        this.padding = padding;
+    }
+
+    static byte[] command(long write) {
+        return ByteBuffer.allocate(8).putLong(write).array();
+    }
+
+    List<Line> lines() {
+        return List.copyOf(lines);
+    }
+
+    Position position() {
+        return new Position(lines.size(), lines.isEmpty() ? 0 : lines.getLast().hash);
+    }
+
+    PortableQuery<Position> portableRead() {
+        return new PortableQuery<>() {
+            @Override
+            public Position get() {
+                return position();
+            }
+
+            @Override
+            public byte[] encode() {
+                return new byte[] {1};
+            }
+
+            @Override
+            public Position decode(byte[] result) {
+                return Position.decode(result);
+            }
+        };
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+        long write = ByteBuffer.wrap(command).getLong();
+        if (!build.knows(write)) {
+            throw new IllegalStateException(build + " was given write " + write);
+        }
+        lines.add(new Line(write, build, build.next(position().hash, write)));
+        return position().encode();
+    }
+
+    @Override
+    public String describe(byte[] command) {
+        return "append";
+    }
+
+    @Override
+    public long digest() {
+        return position().hash;
+    }
+
+    @Override
+    public String unsavable() {
+        return null;
+    }
+
+    @Override
+    public void save(OutputStream to) throws IOException {
+        DataOutputStream out = new DataOutputStream(to);
+        out.writeInt(lines.size());
+        for (Line line : lines) {
+            out.writeLong(line.write);
+            out.writeUTF(line.build.name());
+            out.writeLong(line.hash);
+        }
+        out.write(new byte[padding]);
+    }
+
+    @Override
+    public void load(InputStream from) throws IOException {
+        DataInputStream in = new DataInputStream(from);
+        lines.clear();
+        for (int left = in.readInt(); left > 0; left--) {
+            lines.add(new Line(in.readLong(), Build.valueOf(in.readUTF()), in.readLong()));
+        }
+        in.readFully(new byte[padding]);
+    }
+
+    @Override
+    public ApplicationCode applicationCode() {
+        return this;
+    }
+
+    @Override
+    public long fingerprint() {
+        return build.name().hashCode();
+    }
+
+    @Override
+    public String unknownPart(byte[] command) {
+        return build.knows(ByteBuffer.wrap(command).getLong()) ? null : "the new write";
+    }
+
+    @Override
+    public List<String> adopt(Load load, ApplyContext context) throws IOException {
+        load.run();
+        if (build == Build.BROKEN) {
+            lines.clear();
+            throw new IllegalStateException("the migration fails");
+        }
+        return build == Build.LOSSY ? List.of("Line.note") : List.of();
+    }
+
+    @Override
+    public byte[] query(byte[] read) {
+        return position().encode();
+    }
+
+    @Override
+    public void passed(long index, boolean notifies) {}
+}
