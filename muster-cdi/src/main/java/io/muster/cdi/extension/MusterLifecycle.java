@@ -7,6 +7,7 @@ import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.replica.BeanCode;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.InjectionTargets;
@@ -110,7 +111,12 @@ public final class MusterLifecycle {
         Map<String, BeanStateMachine> machines = new HashMap<>();
         deployment.byGroup().forEach((group, beans) -> {
             BeanStateMachine machine = new BeanStateMachine(
-                    this, new CommandTable(group, beans), beans, plain, published.queue(group, container));
+                    this,
+                    new CommandTable(group, beans),
+                    beans,
+                    plain,
+                    published.queue(group, container),
+                    new BeanCode(group, beans, container));
             machines.put(group, machine);
             handlers.put(group, machine);
         });

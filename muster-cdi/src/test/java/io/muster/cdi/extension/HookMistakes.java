@@ -1,6 +1,7 @@
 package io.muster.cdi.extension;
 
 import io.muster.cdi.ApplyBatch;
+import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import jakarta.enterprise.event.Event;
@@ -62,5 +63,17 @@ final class HookMistakes {
         void flush() {
             pending.clear();
         }
+    }
+
+    @Replicated
+    public static class OddMigration {
+        @Migrate(1)
+        void convert(int factor) {}
+    }
+
+    @Replicated
+    public static class UnusedMigration {
+        @Migrate(1)
+        void convert() {}
     }
 }

@@ -152,6 +152,12 @@ class ProblemCatalogueTest {
                 c("MUSTER-1602 TwoHooks.flush(", HookMistakes.TwoHooks.class),
                 c("MUSTER-1603 AssigningHook.flush(long,long,long):", HookMistakes.AssigningHook.class),
                 c("MUSTER-1603 ClearingHook.flush():", HookMistakes.ClearingHook.class),
+                c(
+                        "MUSTER-1604 OddMigration.convert(int): is a @Migrate with the wrong",
+                        HookMistakes.OddMigration.class),
+                c(
+                        "MUSTER-1604 UnusedMigration.convert(): is a @Migrate that would never run",
+                        HookMistakes.UnusedMigration.class),
                 c("MUSTER-1207 MadeAtStart.made:", StateMistakes.MadeAtStart.class),
                 c("MUSTER-1208 Twice.count:", StateMistakes.Twice.class));
     }

@@ -30,6 +30,9 @@ public sealed interface BeanMethod {
     @Nullable
     TypeCodec<Object> result();
 
+    /** Returns the codec of what the method throws. */
+    FailureCodec failures();
+
     /**
      * A method that changes the state.
      *
@@ -64,15 +67,19 @@ public sealed interface BeanMethod {
      *
      * @param timeout own deadline; null for the default
      * @param maxStaleness how old the state may be; null unless its level is BOUNDED
+     * @param arguments codec of its arguments; null if they cannot be sent to another node
      * @param result codec of its result; null for none
      */
     record ReadMethod(
             String where,
+            String id,
             Invoker invoker,
             @Nullable Duration timeout,
             Consistency level,
             @Nullable Duration maxStaleness,
-            @Nullable TypeCodec<Object> result)
+            @Nullable ArgumentsCodec arguments,
+            @Nullable TypeCodec<Object> result,
+            FailureCodec failures)
             implements BeanMethod {}
 
     /**
@@ -92,6 +99,13 @@ public sealed interface BeanMethod {
                     .asSpreader(Object[].class, method.getParameterCount())
                     .asType(FORM);
             return new Invoker(handle, CompletionStage.class.isAssignableFrom(method.getReturnType()));
+        }
+
+        /** Returns an invoker that throws an {@link IllegalStateException} with a message. */
+        public static Invoker refusing(String message) {
+            MethodHandle thrower = MethodHandles.throwException(Object.class, IllegalStateException.class)
+                    .bindTo(new IllegalStateException(message));
+            return new Invoker(MethodHandles.dropArguments(thrower, 0, FORM.parameterList()), false);
         }
 
         public @Nullable Object invoke(Object target, @Nullable Object[] arguments) throws Throwable {

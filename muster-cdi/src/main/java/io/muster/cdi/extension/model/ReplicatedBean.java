@@ -24,6 +24,7 @@ public final class ReplicatedBean<T> {
     private final ObjectState state;
     private final @Nullable SnapshotMethods own;
     private final @Nullable BatchHook batchHook;
+    private final List<Migration> migrations;
 
     /** The name and parameter types that identify a method within a class. */
     public record Signature(String name, List<Class<?>> parameters) {
@@ -32,21 +33,25 @@ public final class ReplicatedBean<T> {
         }
     }
 
+    /** The methods of a bean that only Muster calls. */
+    public record Hooks(
+            @Nullable SnapshotMethods own, @Nullable BatchHook batch, List<Migration> migrations) {}
+
     public ReplicatedBean(
             AnnotatedType<T> type,
             String name,
             String group,
             Map<Signature, BeanMethod> methods,
             ObjectState state,
-            @Nullable SnapshotMethods own,
-            @Nullable BatchHook batchHook) {
+            Hooks hooks) {
         this.type = type;
         this.name = name;
         this.group = group;
         this.methods = Map.copyOf(methods);
         this.state = state;
-        this.own = own;
-        this.batchHook = batchHook;
+        this.own = hooks.own();
+        this.batchHook = hooks.batch();
+        this.migrations = hooks.migrations();
     }
 
     /** The type as all extensions have left it. */
@@ -80,6 +85,11 @@ public final class ReplicatedBean<T> {
     /** Returns the {@code @ApplyBatch} method, or null if the bean has none. */
     public @Nullable BatchHook batchHook() {
         return batchHook;
+    }
+
+    /** Returns the {@code @Migrate} methods in ascending order. */
+    public List<Migration> migrations() {
+        return migrations;
     }
 
     /** Returns the routed methods, in no particular order. */

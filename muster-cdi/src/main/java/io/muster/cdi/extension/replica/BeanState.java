@@ -6,6 +6,7 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.codec.Codecs;
 import io.muster.codec.LiveState;
+import io.muster.codec.Losses;
 import io.muster.codec.Packer;
 import io.muster.codec.Parts;
 import io.muster.codec.Unpacker;
@@ -83,6 +84,15 @@ final class BeanState {
             throw new IllegalStateException("bean " + name + " contains data written by a @Snapshot method, but this"
                     + " build has no @Restore that reads it: deploy one that does");
         }
+    }
+
+    /** Skips the state of a bean that this build lacks, and reports its values to {@link Losses}. */
+    static void skip(Unpacker in, String bean) {
+        if (in.integer() != BY_FIELD) {
+            throw new IllegalStateException("it contains a bean " + bean
+                    + " with data of a @Snapshot method, which this build does not have. Keep the bean");
+        }
+        LiveState.skip(in, bean);
     }
 
     /** Restores the initial state of the bean. */

@@ -1,18 +1,22 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
+import io.muster.CommandRejectedException;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
+import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.Unpacker;
+import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +41,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * state = int form, int log time in ms, str "", int count, (str command), ...
+ *         [str "@Migrate", int count, (str bean name, int highest migration), ...]
  *         (str bean name, state of the bean), ... nil
  * </pre>
  *
  * <p>The encoding is MessagePack; see {@link BeanState}. The state lists every command that was ever applied. A build
- * that lacks one of them is older and could drop state, so it refuses the snapshot.
+ * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
+ * the list, because no command before it is applied again.
  */
-public final class BeanStateMachine implements CommandHandler {
+public final class BeanStateMachine implements CommandHandler, ApplicationCode.Provider {
     /** The version of the state's encoding. The oldest encoding has the log time in its place. */
     private static final int FORM = 2;
     /** The marker before the list of commands. It cannot be the name of a bean. */
@@ -64,8 +71,25 @@ public final class BeanStateMachine implements CommandHandler {
     /** Not null while a write with rollback is applied. */
     private @Nullable Rollback rollback;
 
+    private final Migrations migrations;
+    private final Code code;
+
+    /** Whether the state that is being loaded is another release's. */
+    private boolean adopting;
+
+    // The command that was last checked for unknown parts, and its decoded form, which saves decoding it again.
+    private byte @Nullable [] checked;
+    private CommandTable.@Nullable Call checkedCall;
+
     public BeanStateMachine(
-            Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain, EventQueue events) {
+            Object node,
+            CommandTable table,
+            List<ReplicatedBean<?>> beans,
+            ReplicaInstances plain,
+            EventQueue events,
+            LongSupplier fingerprint) {
+        this.migrations = new Migrations(node, beans, plain);
+        this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
         this.events = events;
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
@@ -81,7 +105,10 @@ public final class BeanStateMachine implements CommandHandler {
     public byte[] apply(byte[] command, ApplyContext entry) {
         EventBuffer context = new EventBuffer(entry);
         lastTime = context.time();
-        CommandTable.Call call = table.decode(command, context.index());
+        CommandTable.Call call =
+                checkedCall != null && command == checked ? checkedCall : table.decode(command, context.index());
+        checked = null;
+        checkedCall = null;
         applied.putIfAbsent(call.command().number(), call.command().name());
         lastCommand = call.command().name();
         WriteMethod method = call.command().method();
@@ -235,6 +262,7 @@ public final class BeanStateMachine implements CommandHandler {
         out.string(COMMANDS);
         out.integer(applied.size());
         applied.values().stream().sorted().forEach(out::string);
+        migrations.write(out);
         states.forEach((name, state) -> {
             out.string(name);
             state.write(out);
@@ -254,11 +282,20 @@ public final class BeanStateMachine implements CommandHandler {
         // a bean that did not exist then begins empty
         states.values().forEach(BeanState::reset);
         applied.clear();
+        migrations.reset();
         while (!in.nil()) {
             String name = in.string();
             BeanState state = states.get(name);
             if (name.equals(COMMANDS)) {
                 readCommands(in);
+                continue;
+            }
+            if (name.equals(Migrations.MARKER)) {
+                migrations.read(in);
+                continue;
+            }
+            if (state == null && adopting) {
+                BeanState.skip(in, name);
                 continue;
             }
             if (state == null) {
@@ -278,6 +315,9 @@ public final class BeanStateMachine implements CommandHandler {
         long count = in.integer();
         for (long i = 0; i < count; i++) {
             String name = in.string();
+            if (adopting) {
+                continue;
+            }
             int number = table.number(name);
             if (!known.contains(number)) {
                 int dot = name.indexOf('.');
@@ -309,5 +349,65 @@ public final class BeanStateMachine implements CommandHandler {
     @Override
     public String lastCommand() {
         return lastCommand;
+    }
+
+    @Override
+    public ApplicationCode applicationCode() {
+        return code;
+    }
+
+    /** The beans' part in a switch between releases. */
+    private final class Code implements ApplicationCode {
+        private final LongSupplier fingerprint;
+        private final RemoteReads reads;
+
+        Code(LongSupplier fingerprint, RemoteReads reads) {
+            this.fingerprint = fingerprint;
+            this.reads = reads;
+        }
+
+        @Override
+        public long fingerprint() {
+            return fingerprint.getAsLong();
+        }
+
+        @Override
+        public @Nullable String unknownPart(byte[] command) {
+            try (Losses losses = Losses.record()) {
+                checkedCall = table.decode(command, 0);
+                checked = command;
+                return losses.names().isEmpty() ? null : String.join(", ", losses.names()) + " in " + describe(command);
+            } catch (CommandRejectedException e) {
+                // No build can have written these bytes, so they are rejected when they are applied.
+                return null;
+            } catch (IllegalStateException e) {
+                return describe(command)
+                        + (e.getCause() == null
+                                ? ""
+                                : " with these arguments (" + e.getCause().getMessage() + ")");
+            }
+        }
+
+        @Override
+        public List<String> adopt(Load load, ApplyContext context) throws IOException {
+            adopting = true;
+            try (Losses losses = Losses.tolerate()) {
+                load.run();
+                migrations.run(context);
+                return losses.names();
+            } finally {
+                adopting = false;
+            }
+        }
+
+        @Override
+        public byte @Nullable [] query(byte[] read) {
+            return reads.run(read, lastTime);
+        }
+
+        @Override
+        public void passed(long index, boolean notifies) {
+            events.passed(index, notifies);
+        }
     }
 }

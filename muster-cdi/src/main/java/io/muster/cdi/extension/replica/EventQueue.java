@@ -72,6 +72,14 @@ public final class EventQueue {
         }
     }
 
+    /** Records that a standby has passed the entries up to an index, and reports missed events if asked to. */
+    void passed(long index, boolean reports) {
+        if (reports && reportsMissed) {
+            batch.add(missed);
+        }
+        flush(index);
+    }
+
     /** Reports that a snapshot has replaced the state. */
     void loaded() {
         if (reportsMissed) {

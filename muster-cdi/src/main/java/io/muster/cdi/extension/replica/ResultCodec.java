@@ -1,9 +1,10 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplicationFailedException;
-import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import java.util.concurrent.CancellationException;
@@ -45,7 +46,7 @@ public final class ResultCodec {
     }
 
     /** Encodes a method's return value, or the value of the stage that it returned. */
-    static byte[] value(WriteMethod method, @Nullable Object returned) {
+    static byte[] value(BeanMethod method, @Nullable Object returned) {
         Object value = returned;
         if (returned instanceof CompletionStage<?> stage && method.invoker().isAsync()) {
             CompletableFuture<?> future = stage.toCompletableFuture();
@@ -70,7 +71,7 @@ public final class ResultCodec {
     }
 
     /** Encodes what a method threw. */
-    static byte[] failure(WriteMethod method, Exception thrown) {
+    static byte[] failure(BeanMethod method, Throwable thrown) {
         return tagged(FAILURE, method.failures().encode(thrown, RestFailures.statusToStore(thrown)));
     }
 
@@ -86,7 +87,7 @@ public final class ResultCodec {
      *
      * @throws Throwable what the method threw, under its own type when that can be rebuilt
      */
-    public static @Nullable Object open(WriteMethod method, byte[] outcome, long index) throws Throwable {
+    public static @Nullable Object open(BeanMethod method, byte[] outcome, long index) throws Throwable {
         if (outcome.length == 0) {
             throw new IllegalStateException("the result of " + method.where() + " at index " + index + " is empty");
         }
@@ -96,7 +97,15 @@ public final class ResultCodec {
             throw failure(method, body, index);
         }
         TypeCodec<Object> codec = method.result();
-        return codec == null ? null : codec.decodeInSameOrder(body, 0);
+        try {
+            return codec == null ? null : codec.decodeInSameOrder(body, 0);
+        } catch (MalformedValueException e) {
+            String done = method instanceof BeanMethod.WriteMethod ? " was applied at index " + index : " has run";
+            throw new ApplicationFailedException(
+                    e.getClass().getName(),
+                    method.where() + done + " under another release, whose result this one cannot read: "
+                            + e.getMessage());
+        }
     }
 
     /** Whether the write has thrown. */
@@ -104,7 +113,7 @@ public final class ResultCodec {
         return outcome.length > 0 && outcome[0] == FAILURE;
     }
 
-    private static Throwable failure(WriteMethod method, byte[] body, long index) {
+    private static Throwable failure(BeanMethod method, byte[] body, long index) {
         Throwable rebuilt = method.failures().decode(body) instanceof Failure.Rebuilt own ? own.exception() : null;
         FailureCodec.Summary summary = FailureCodec.summary(body);
         int status = summary.status() == RestFailures.NONE
@@ -116,7 +125,9 @@ public final class ResultCodec {
         if (rebuilt == null) {
             return new ApplicationFailedException(summary.className(), summary.message());
         }
-        rebuilt.addSuppressed(new AppliedException(method.where(), index));
+        if (method instanceof BeanMethod.WriteMethod) {
+            rebuilt.addSuppressed(new AppliedException(method.where(), index));
+        }
         return rebuilt;
     }
 }

@@ -16,12 +16,14 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
+import io.muster.cdi.extension.replica.RemoteReads;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.replica.ResultCodec;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.read.ReadOptions;
+import io.muster.release.PortableQuery;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Array;
 import java.time.Duration;
@@ -214,18 +216,17 @@ public final class CallRouter {
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
     private @Nullable Object read(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
-        @Nullable Object[] arguments = call.getParameters();
-        Object target = call.getTarget();
+        BeanQuery query = new BeanQuery(bean, method, call.getTarget(), call.getParameters());
 
         ReadOptions options = options(method, caller.block());
         Group group = groupOf(bean, caller);
         if (!method.invoker().isAsync()) {
-            return ask(group, options, arguments, target, method).open();
+            return group.read(options, query).open();
         }
         CompletableFuture<Object> stage = new CompletableFuture<>();
         Thread.ofVirtual().name("muster-read").start(() -> {
             try {
-                stage.complete(ask(group, options, arguments, target, method).open());
+                stage.complete(group.read(options, query).open());
             } catch (Throwable e) {
                 stage.completeExceptionally(e);
             }
@@ -248,21 +249,45 @@ public final class CallRouter {
                 : ReadOptions.of(level, timeout);
     }
 
-    private Answer ask(
-            Group group, ReadOptions options, @Nullable Object[] arguments, Object target, ReadMethod method) {
-        BeanStateMachine machine = machines.get(group.name());
-        if (machine == null) {
-            throw new IllegalStateException("no state machine for group " + group.name());
+    /** One call of a read, which runs on the plain instance or, from a standby, on a replica. */
+    private final class BeanQuery implements PortableQuery<Answer> {
+        private final ReplicatedBean<?> bean;
+        private final ReadMethod method;
+        private final Object target;
+        private final @Nullable Object[] arguments;
+
+        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Object target, @Nullable Object[] arguments) {
+            this.bean = bean;
+            this.method = method;
+            this.target = target;
+            this.arguments = arguments;
         }
-        return group.read(options, () -> {
-            ReplicaScope scope = new ReplicaScope(identity, group.name(), null, machine.lastTime());
+
+        @Override
+        public Answer get() {
+            BeanStateMachine machine = Objects.requireNonNull(machines.get(bean.group()));
+            ReplicaScope scope = new ReplicaScope(identity, bean.group(), null, machine.lastTime());
             try {
                 return new Answer(
                         scope.run(() -> copied(method, method.invoker().invoke(target, arguments))), null);
             } catch (Throwable e) {
                 return new Answer(null, e);
             }
-        });
+        }
+
+        @Override
+        public byte @Nullable [] encode() {
+            return RemoteReads.encode(bean, method, arguments);
+        }
+
+        @Override
+        public Answer decode(byte[] result) {
+            try {
+                return new Answer(ResultCodec.open(method, result, 0), null);
+            } catch (Throwable e) {
+                return new Answer(null, e);
+            }
+        }
     }
 
     /** Copies a result, so that it shares nothing with the state after the lock is released. */

@@ -117,20 +117,25 @@ final class CodeCheck {
         }
     }
 
-    /** For each write the application's exceptions that its code makes; checked ones too if a stage can carry them. */
+    /**
+     * For each write and read the application's exceptions that its code makes; checked ones too if a stage can carry
+     * them.
+     */
     Map<Method, List<Class<?>>> exceptions() {
         Map<Method, List<Class<?>>> thrown = new HashMap<>();
-        for (Method write : table.writes().values()) {
+        List<Method> methods = new ArrayList<>(table.writes().values());
+        methods.addAll(table.reads().values());
+        for (Method method : methods) {
             Set<Class<?>> types = new LinkedHashSet<>();
-            Class<?> unnamed = CompletionStage.class.isAssignableFrom(write.getReturnType())
+            Class<?> unnamed = CompletionStage.class.isAssignableFrom(method.getReturnType())
                     ? Exception.class
                     : RuntimeException.class;
-            for (CodeWalk.Step step : walk.from(write, javaClass, call -> true).steps()) {
+            for (CodeWalk.Step step : walk.from(method, javaClass, call -> true).steps()) {
                 if (step.use().opcode() == ClassFile.NEW && unnamed.isAssignableFrom(step.type())) {
                     types.add(step.type());
                 }
             }
-            thrown.put(write, new ArrayList<>(types));
+            thrown.put(method, new ArrayList<>(types));
         }
         return thrown;
     }

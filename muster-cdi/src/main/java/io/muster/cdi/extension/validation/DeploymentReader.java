@@ -8,6 +8,7 @@ import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.Migration;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
@@ -15,6 +16,7 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
+import io.muster.release.ReleaseKey;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -46,6 +48,7 @@ public final class DeploymentReader {
     private final Problems problems;
     private final Codecs codecs = new Codecs();
     private final CodeWalk code = new CodeWalk();
+    private boolean releases;
 
     public DeploymentReader(BeanManager container, Config source, Problems problems) {
         this.container = container;
@@ -65,6 +68,9 @@ public final class DeploymentReader {
         MusterConfig.Reading reading = MusterConfig.read(this::value, names);
         problems.add(reading);
         reading.config().ifPresent(Codecs::configure);
+        // An invalid configuration is reported by itself, and must not make every migration an error too.
+        releases =
+                reading.config().map(config -> ReleaseKey.of(config).enabled()).orElse(true);
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
@@ -84,6 +90,9 @@ public final class DeploymentReader {
                 .thenComparing(bean -> bean.javaClass().getName()));
         checkNames(beans);
         checkGroups(beans);
+        if (releases && reading.config().isPresent()) {
+            beans.forEach(this::checkStandby);
+        }
         beanKeys.checkBeans(types.stream().map(DeploymentReader::name).toList(), problems);
         for (AnnotatedType<?> other : bystanders) {
             if (!replicated.contains(other.getJavaClass())) {
@@ -192,7 +201,36 @@ public final class DeploymentReader {
         flow.writes(onlyWarn, own != null);
         check.firedEvents();
         BatchHook hook = BatchHookReader.read(javaClass, table, check, flow, problems);
-        return new ReplicatedBean<>(type, name(type), annotation.group(), methods, state, own, hook);
+        List<Migration> migrations = new MigrationReader(
+                        table, releases, method -> flow.write(method, onlyWarn, own != null), problems)
+                .read(javaClass);
+        return new ReplicatedBean<>(
+                type, name(type), annotation.group(), methods, state, new ReplicatedBean.Hooks(own, hook, migrations));
+    }
+
+    /** Warns of what works less well while this node is on standby. */
+    private void checkStandby(ReplicatedBean<?> bean) {
+        for (BeanMethod method : bean.methods()) {
+            if (method instanceof BeanMethod.ReadMethod read
+                    && read.arguments() == null
+                    && !read.id().isEmpty()) {
+                problems.warning(
+                        1605,
+                        read.where(),
+                        "takes an argument that cannot be sent to another node. During a rollout it"
+                                + " runs on a copy of the state, and fails if that exceeds 4 MiB. Pass values"
+                                + " instead");
+            }
+        }
+        BatchHook hook = bean.batchHook();
+        if (hook != null && bean.own() == null) {
+            problems.warning(
+                    1606,
+                    hook.where(),
+                    "is an @ApplyBatch that misses the writes which other nodes apply during a"
+                            + " rollout. Add @Snapshot and @Restore methods, and rebuild your store in the"
+                            + " latter");
+        }
     }
 
     private void checkNames(List<ReplicatedBean<?>> beans) {

@@ -59,8 +59,13 @@ final class FlowCheck {
      */
     void writes(boolean onlyWarn, boolean ownStorage) {
         for (Method write : table.writes().values()) {
-            analyze(write, true).ifPresent(findings -> report(table.where(write), findings, onlyWarn, ownStorage));
+            write(write, onlyWarn, ownStorage);
         }
+    }
+
+    /** Checks one method that changes the state. */
+    void write(Method write, boolean onlyWarn, boolean ownStorage) {
+        analyze(write, true).ifPresent(findings -> report(table.where(write), findings, onlyWarn, ownStorage));
     }
 
     private void report(String where, Findings findings, boolean onlyWarn, boolean ownStorage) {

@@ -10,8 +10,10 @@ import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean.Signature;
+import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
+import io.muster.codec.FailureCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import jakarta.enterprise.util.AnnotationLiteral;
@@ -76,7 +78,7 @@ final class MethodReader {
      * Returns the valid methods.
      *
      * @param level the default consistency level of reads
-     * @param thrown for each write, the exceptions that its bytecode creates
+     * @param thrown for each write and read, the exceptions that its bytecode creates
      */
     Map<Signature, BeanMethod> read(Consistency level, Map<Method, List<Class<?>>> thrown) {
         Map<Signature, BeanMethod> methods = new LinkedHashMap<>();
@@ -88,11 +90,12 @@ final class MethodReader {
             }
         });
         table.reads().forEach((signature, method) -> {
-            BeanMethod read = read(method, level);
+            BeanMethod read = read(method, level, thrown.getOrDefault(method, List.of()));
             if (read != null) {
                 methods.put(signature, read);
             }
         });
+        table.migrations().forEach((signature, method) -> methods.put(signature, refusal(method)));
         return methods;
     }
 
@@ -125,10 +128,7 @@ final class MethodReader {
         if (!sound || invoker == null) {
             return null;
         }
-        Set<Class<?>> failures = new HashSet<>(Arrays.asList(method.getExceptionTypes()));
-        failures.addAll(thrown);
-        failures.removeIf(type -> !Exception.class.isAssignableFrom(type));
-        var failureCodec = codecs.failures(sorted(failures), plain(method));
+        FailureCodec failureCodec = failures(method, thrown);
         failureCodec.problems().forEach(problem -> problems.warning(1204, problem.path(), sentence(problem)));
         return new WriteMethod(
                 where,
@@ -145,13 +145,46 @@ final class MethodReader {
                 failureCodec);
     }
 
+    private FailureCodec failures(Method method, List<Class<?>> thrown) {
+        Set<Class<?>> failures = new HashSet<>(Arrays.asList(method.getExceptionTypes()));
+        failures.addAll(thrown);
+        failures.removeIf(type -> !Exception.class.isAssignableFrom(type));
+        return codecs.failures(sorted(failures), plain(method));
+    }
+
+    /** Routes the calls of a migration to a failure, because they would change one replica only. */
+    private BeanMethod refusal(Method migration) {
+        String where = table.where(migration);
+        Invoker refusing = Invoker.refusing("MUSTER-1604 " + where + " is a @Migrate, which only Muster calls");
+        return new ReadMethod(
+                where, "", refusing, null, Consistency.LOCAL, null, null, null, codecs.failures(List.of(), where));
+    }
+
+    /** Returns the codec with which a standby sends the arguments of a read, or null if a type cannot be encoded. */
+    private @Nullable ArgumentsCodec portableArguments(Method read) {
+        Type[] types = Arrays.stream(read.getGenericParameterTypes())
+                .map(variables::resolve)
+                .toArray(Type[]::new);
+        String[] names =
+                Arrays.stream(read.getParameters()).map(Parameter::getName).toArray(String[]::new);
+        try {
+            return Arrays.stream(types)
+                            .allMatch(type -> codecs.problems(type, plain(read)).isEmpty())
+                    ? codecs.arguments(read, types, names, plain(read))
+                    : null;
+        } catch (RuntimeException | LinkageError e) {
+            // A read may take any type, also one whose fields name an absent library.
+            return null;
+        }
+    }
+
     private static List<Class<?>> sorted(Collection<Class<?>> types) {
         List<Class<?>> list = new ArrayList<>(types);
         list.sort((a, b) -> a.getName().compareTo(b.getName()));
         return list;
     }
 
-    private @Nullable BeanMethod read(Method method, Consistency level) {
+    private @Nullable BeanMethod read(Method method, Consistency level, List<Class<?>> thrown) {
         Read read = table.annotation(method, Read.class);
         String where = table.where(method);
         checkFallback(method, where);
@@ -177,7 +210,16 @@ final class MethodReader {
         }
         Invoker invoker = invoker(method, where);
         return sound && invoker != null
-                ? new ReadMethod(where, invoker, timeout, own, bound, codec(result, method))
+                ? new ReadMethod(
+                        where,
+                        MethodTable.id(method, method.getParameterCount()),
+                        invoker,
+                        timeout,
+                        own,
+                        bound,
+                        portableArguments(method),
+                        codec(result, method),
+                        failures(method, thrown))
                 : null;
     }
 

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.ApplyBatch;
+import io.muster.cdi.Migrate;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
@@ -45,6 +46,7 @@ public final class MethodTable {
     private final Map<Signature, Method> effective = new LinkedHashMap<>();
     private final Map<Signature, Method> writes = new LinkedHashMap<>();
     private final Map<Signature, Method> reads = new LinkedHashMap<>();
+    private final Map<Signature, Method> migrations = new LinkedHashMap<>();
 
     MethodTable(AnnotatedType<?> type, Problems problems) {
         this.type = type;
@@ -101,6 +103,11 @@ public final class MethodTable {
     /** Reads: annotated ones, and the methods without annotation that are routed. */
     Map<Signature, Method> reads() {
         return reads;
+    }
+
+    /** The {@code @Migrate} methods that other classes could call. */
+    Map<Signature, Method> migrations() {
+        return migrations;
     }
 
     /** An annotation of a method, also one that another extension has put there; null if it has none. */
@@ -249,6 +256,10 @@ public final class MethodTable {
         }
         if (is(method, ApplyBatch.class)) {
             return; // BatchHookReader checks it
+        }
+        if (is(method, Migrate.class)) {
+            migrations.put(signature, method);
+            return; // MigrationReader checks it
         }
         boolean write = isWrite(method);
         boolean read = is(method, Read.class);

@@ -168,7 +168,12 @@ class BeanStateTest {
                     deployment,
                     plain,
                     new BeanStateMachine(
-                            "node", table, deployment.beans(), plain, new EventQueue("default", false, event -> {})));
+                            "node",
+                            table,
+                            deployment.beans(),
+                            plain,
+                            new EventQueue("default", false, event -> {}),
+                            () -> 1));
         }
 
         byte[] command(String bean, String id, Object... arguments) {

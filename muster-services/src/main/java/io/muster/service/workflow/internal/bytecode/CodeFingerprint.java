@@ -8,13 +8,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Hashes the class files that the code of a workflow can reach. Equal fingerprints mean that no deployment has changed
- * that code or its types.
+ * Hashes the class files that the code of a workflow, or of replicated beans, can reach. Equal fingerprints mean that
+ * no deployment has changed that code or its types.
  */
 public final class CodeFingerprint {
     /** Libraries reach thousands of classes. Those of the workflow's own jar are always hashed first. */
@@ -22,15 +23,20 @@ public final class CodeFingerprint {
 
     private static final int LIBRARIES_MAX = 500;
 
-    private final Class<?> workflow;
+    private static final int LIBRARIES_OF_BEANS_MAX = 3_000;
+
+    private final List<Class<?>> roots;
+    private final Map<Class<?>, List<Class<?>>> producers;
     private final List<Class<?>> implementations;
     private final ArrayDeque<Class<?>> own = new ArrayDeque<>();
     private final ArrayDeque<Class<?>> libraries = new ArrayDeque<>();
     private final Set<String> seen = new HashSet<>();
     private long hash = 1;
 
-    private CodeFingerprint(Class<?> workflow, Collection<Class<?>> implementations) {
-        this.workflow = workflow;
+    private CodeFingerprint(
+            List<Class<?>> roots, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
+        this.roots = roots;
+        this.producers = producers;
         this.implementations = implementations.stream()
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
@@ -42,7 +48,27 @@ public final class CodeFingerprint {
      * @param implementations classes that the code reaches if it reaches one of their supertypes, such as all beans
      */
     public static long of(Class<?> workflow, Collection<Class<?>> implementations) {
-        return new CodeFingerprint(workflow, implementations).run();
+        return new CodeFingerprint(List.of(workflow), implementations, Map.of()).run(LIBRARIES_MAX);
+    }
+
+    /**
+     * Returns the fingerprint of the replicated beans of a group.
+     *
+     * @param implementations classes that the code reaches if it reaches one of their supertypes
+     * @param producers further classes that the code reaches if it reaches a type
+     * @param onLimit runs if the beans reach more classes than are hashed
+     */
+    public static long of(
+            List<Class<?>> beans,
+            Collection<Class<?>> implementations,
+            Map<Class<?>, List<Class<?>>> producers,
+            Runnable onLimit) {
+        CodeFingerprint walk = new CodeFingerprint(beans, implementations, producers);
+        long hash = walk.run(LIBRARIES_OF_BEANS_MAX);
+        if (!walk.own.isEmpty() || !walk.libraries.isEmpty()) {
+            onLimit.run();
+        }
+        return hash;
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
@@ -63,14 +89,14 @@ public final class CodeFingerprint {
         return found;
     }
 
-    private long run() {
-        add(workflow);
+    private long run(int librariesMax) {
+        roots.forEach(this::add);
         int owned = 0;
         int foreign = 0;
         while (true) {
             if (!own.isEmpty() && owned++ < OWN_MAX) {
                 visit(own.remove());
-            } else if (!libraries.isEmpty() && foreign++ < LIBRARIES_MAX) {
+            } else if (!libraries.isEmpty() && foreign++ < librariesMax) {
                 visit(libraries.remove());
             } else {
                 return hash;
@@ -88,15 +114,22 @@ public final class CodeFingerprint {
     }
 
     private void add(Class<?> type) {
-        if (!seen.add(type.getName()) || (isOfMuster(type) && !sameSource(type, workflow))) {
+        if (!seen.add(type.getName()) || (isOfMuster(type) && !isOwn(type))) {
             return;
         }
         if (!isOfJdk(type)) {
-            (sameSource(type, workflow) ? own : libraries).add(type);
+            (isOwn(type) ? own : libraries).add(type);
         }
         if (type != Object.class && !isMarker(type)) {
             implementations.stream().filter(type::isAssignableFrom).forEach(this::add);
+            producers.getOrDefault(type, List.of()).stream()
+                    .sorted(Comparator.comparing(Class::getName))
+                    .forEach(this::add);
         }
+    }
+
+    private boolean isOwn(Class<?> type) {
+        return roots.stream().anyMatch(root -> sameSource(type, root));
     }
 
     private static boolean isMarker(Class<?> type) {

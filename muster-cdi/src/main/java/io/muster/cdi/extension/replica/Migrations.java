@@ -1,0 +1,90 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.ApplyContext;
+import io.muster.cdi.extension.model.Migration;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.Losses;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The highest migration that each bean of a group has had, which is part of the group's state. */
+final class Migrations {
+
+    /** The marker before the numbers in a snapshot, which has none unless a migration has run. */
+    static final String MARKER = "@Migrate";
+
+    private record Step(ReplicatedBean<?> bean, Migration migration) {}
+
+    private final Object node;
+    private final List<ReplicatedBean<?>> beans;
+    private final ReplicaInstances plain;
+    private final SortedMap<String, Integer> highest = new TreeMap<>();
+
+    Migrations(Object node, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
+        this.node = node;
+        this.beans = beans;
+        this.plain = plain;
+    }
+
+    void write(Packer out) {
+        if (!highest.isEmpty()) {
+            out.string(MARKER);
+            out.integer(highest.size());
+            highest.forEach((bean, number) -> {
+                out.string(bean);
+                out.integer(number);
+            });
+        }
+    }
+
+    void read(Unpacker in) {
+        for (long left = in.integer(); left > 0; left--) {
+            highest.put(in.string(), in.integer(1, Integer.MAX_VALUE));
+        }
+    }
+
+    void reset() {
+        highest.clear();
+    }
+
+    /**
+     * Runs the migrations that the loaded state has not had. Reports to {@link Losses} those that it has had and this
+     * build lacks, and forgets them, so that they run again with a later build.
+     */
+    void run(ApplyContext context) {
+        List<Step> due = beans.stream()
+                .flatMap(bean -> bean.migrations().stream()
+                        .filter(migration -> migration.number() > highest.getOrDefault(bean.name(), 0))
+                        .map(migration -> new Step(bean, migration)))
+                .sorted(Comparator.comparingInt(step -> step.migration.number()))
+                .toList();
+        SortedMap<String, Integer> stored = new TreeMap<>(highest);
+        highest.clear();
+        for (ReplicatedBean<?> bean : beans) {
+            int known = bean.migrations().isEmpty()
+                    ? 0
+                    : bean.migrations().getLast().number();
+            if (stored.getOrDefault(bean.name(), 0) > known) {
+                Losses.add("the effect of @Migrate(" + stored.get(bean.name()) + ") of " + bean.name());
+            }
+            if (known > 0) {
+                highest.put(bean.name(), known);
+            }
+        }
+        due.forEach(step -> run(step, context));
+    }
+
+    private void run(Step step, ApplyContext context) {
+        Object[] arguments = step.migration.takesContext() ? new Object[] {context} : new Object[0];
+        try {
+            new ReplicaScope(node, context.group(), context, context.time())
+                    .run(() -> step.migration.invoker().invoke(plain.of(step.bean), arguments));
+        } catch (Throwable e) {
+            throw new IllegalStateException(step.migration.where() + " threw " + e + ". Correct the migration", e);
+        }
+    }
+}
