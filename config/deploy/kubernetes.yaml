@@ -85,6 +85,8 @@ spec:
                   fieldPath: metadata.name
             - name: MUSTER_CLUSTER_NAME
               value: stock
+            - name: MUSTER_RELEASE # lets a rolling update change or delete a write
+              value: auto
             - name: MUSTER_PEERS
               value: stock-0=stock-0.stock-peers:9993,stock-1=stock-1.stock-peers:9993,stock-2=stock-2.stock-peers:9993
             - name: MUSTER_NODE_ADVERTISE
