@@ -57,7 +57,8 @@ final class SnapshotKeeper {
             resolved = view.ledger().resolved();
             want(resolved);
             attempts = 0;
-            nextAt = group.now() + AFTER_SWITCH_NANOS;
+            // A standby that is in no hurry lets the replicas finish their snapshots, which replace the older ones.
+            nextAt = group.now() + (view.replica() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS;
         }
         if (group.state().takeDeferredSnapshot()) {
             want(group.snapshotIndex() + 1);
