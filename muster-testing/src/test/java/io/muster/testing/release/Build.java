@@ -7,7 +7,7 @@ enum Build {
     C,
     /** Cannot load the state of another build. */
     BROKEN,
-    /** Has no place for some values of another build's state. */
+    /** Has no place for some values of a state with more than one write. */
     LOSSY;
 
     long next(long hash, long write) {

@@ -140,7 +140,7 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
             lines.clear();
             throw new IllegalStateException("the migration fails");
         }
-        return build == Build.LOSSY ? List.of("Line.note") : List.of();
+        return build == Build.LOSSY && lines.size() > 1 ? List.of("Line.note") : List.of();
     }
 
     @Override
