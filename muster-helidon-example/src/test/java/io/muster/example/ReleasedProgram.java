@@ -47,9 +47,13 @@ final class ReleasedProgram {
 
     /** Writes {@code target/NAME.jar}, whose class path is that of this build's example, and returns that file. */
     Path jar(String name, String mainClass) throws IOException {
+        return jar(name, mainClass, TARGET.resolve("muster-helidon-example.jar"));
+    }
+
+    /** Writes {@code target/NAME.jar}, whose class path is that of a jar of the example, and returns that file. */
+    Path jar(String name, String mainClass, Path exampleJar) throws IOException {
         Manifest manifest;
-        try (JarFile example =
-                new JarFile(TARGET.resolve("muster-helidon-example.jar").toFile())) {
+        try (JarFile example = new JarFile(exampleJar.toFile())) {
             manifest = example.getManifest();
         }
         Attributes attributes = manifest.getMainAttributes();
@@ -57,7 +61,11 @@ final class ReleasedProgram {
         attributes.put(
                 Attributes.Name.CLASS_PATH,
                 Stream.of(attributes.getValue(Attributes.Name.CLASS_PATH).split(" "))
-                        .map(library -> TARGET.resolve(library).toUri().toString())
+                        .map(library -> exampleJar
+                                .toAbsolutePath()
+                                .resolveSibling(library)
+                                .toUri()
+                                .toString())
                         .collect(Collectors.joining(" ")));
         Path manifestFile = classes.resolveSibling("MANIFEST.MF");
         try (var out = Files.newOutputStream(manifestFile)) {
