@@ -14,6 +14,8 @@ import java.lang.annotation.Target;
  * record Contact(String name, String email) {}
  * }</pre>
  *
+ * <p>On a replicated bean it also retires a write that only snapshots cover, as in {@code @Dropped("repair(int)")}.
+ *
  * <p>Without it, a removal causes a warning. A removal together with an addition is refused, because it may
  * be a rename; see {@link Formerly}.
  */

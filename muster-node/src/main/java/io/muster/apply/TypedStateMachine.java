@@ -8,6 +8,7 @@ import io.muster.CommandResult;
 import io.muster.StateMachine;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
+import io.muster.codec.CommandSchema;
 import io.muster.codec.Excerpt;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
@@ -17,6 +18,7 @@ import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
+import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -27,6 +29,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A result is a tag byte followed by the value (0) or the exception (1). {@link #apply} is confined to the applier;
  * {@link #encode} and {@link #result} are thread-safe.
  */
-public final class TypedStateMachine implements CommandHandler, ApplicationCode.Provider {
+public final class TypedStateMachine implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
     private static final byte VALUE = 0;
     private static final byte FAILURE = 1;
 
@@ -48,6 +51,7 @@ public final class TypedStateMachine implements CommandHandler, ApplicationCode.
 
     private final FailureCodec failures;
     private final MachineState state;
+    private final ApplicationBuild build;
     private String lastCommand = "";
 
     private TypedStateMachine(
@@ -61,6 +65,11 @@ public final class TypedStateMachine implements CommandHandler, ApplicationCode.
         this.commands = commands;
         this.results = results;
         this.failures = failures;
+        this.build = new ApplicationBuild(
+                () -> Fingerprint.then(
+                        ReleaseFingerprint.of(machine.getClass()),
+                        Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
+                CommandSchema.of(commands));
     }
 
     /**
@@ -313,5 +322,10 @@ public final class TypedStateMachine implements CommandHandler, ApplicationCode.
     @Override
     public long comparedDigest() {
         return machine.digest() + state.digest();
+    }
+
+    @Override
+    public ApplicationBuild applicationBuild() {
+        return build;
     }
 }

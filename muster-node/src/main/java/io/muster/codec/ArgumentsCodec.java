@@ -30,6 +30,10 @@ public final class ArgumentsCodec {
         this.parameters = List.copyOf(parameters);
     }
 
+    List<Shape<Object>> shapes() {
+        return parameters.stream().map(TypeCodec::shape).toList();
+    }
+
     /** Returns the number of parameters. */
     public int count() {
         return parameters.size();

@@ -38,6 +38,11 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
         return type;
     }
 
+    /** Returns the current and former names of all constants. */
+    Set<String> acceptedNames() {
+        return byName.keySet();
+    }
+
     @Override
     public void write(Packer out, E value) {
         out.raw(packedNames[value.ordinal()]);

@@ -64,13 +64,20 @@ public final class Losses implements AutoCloseable {
 
     /** Skips the next value, and records {@code member} on the current thread unless the value is empty. */
     public static void skip(Unpacker in, String member) {
+        if (!skipsEmpty(in)) {
+            in.skip();
+            add(member);
+        }
+    }
+
+    /** Skips the next value if it is zero, null or empty, and returns whether it was. */
+    static boolean skipsEmpty(Unpacker in) {
         for (byte[] empty : EMPTY) {
             if (in.skips(empty)) {
-                return;
+                return true;
             }
         }
-        in.skip();
-        add(member);
+        return false;
     }
 
     /** Records a loss on the current thread. Does nothing if no instance is open. */

@@ -86,6 +86,11 @@ final class Members {
         return owner;
     }
 
+    /** Returns the names of the members that were removed on purpose. */
+    Set<String> dropped() {
+        return removed == null ? Set.of() : removed.dropped();
+    }
+
     List<String> storedNames() {
         return Stream.of(list).map(member -> member.names().stored()).toList();
     }

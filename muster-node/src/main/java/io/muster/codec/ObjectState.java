@@ -86,6 +86,11 @@ public final class ObjectState {
         return fields;
     }
 
+    /** Returns the names in the {@link io.muster.Dropped} annotations of the class and its superclasses. */
+    public Set<String> dropped() {
+        return RemovedMembers.droppedBy(type);
+    }
+
     /** Returns the reasons why fields of this class cannot be encoded, or an empty list if all of them can. */
     public List<CodecProblem> problems() {
         return problems;

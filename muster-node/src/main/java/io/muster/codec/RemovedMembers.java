@@ -25,6 +25,10 @@ final class RemovedMembers {
         this.dropped = droppedBy(type);
     }
 
+    Set<String> dropped() {
+        return dropped;
+    }
+
     /** Returns the names in the {@link Dropped} annotations of a class and its superclasses. */
     static Set<String> droppedBy(Class<?> type) {
         Set<String> names = new HashSet<>();
@@ -86,7 +90,7 @@ final class RemovedMembers {
     }
 
     /** Truncates an untrusted name and replaces its control characters, so that it is safe to log. */
-    private static String printable(String name) {
+    static String printable(String name) {
         return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)).replaceAll("\\p{Cntrl}", "?");
     }
 }

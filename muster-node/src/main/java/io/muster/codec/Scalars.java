@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -141,5 +143,29 @@ final class Scalars {
 
     private static long digestUuid(UUID value) {
         return Digests.of(value.getMostSignificantBits(), value.getLeastSignificantBits());
+    }
+
+    /** Returns the name of a scalar's type, or an empty string if the tables do not list the scalar. */
+    static String nameOf(Scalar<?> shape) {
+        return ByName.SHAPES.entrySet().stream()
+                .filter(entry -> entry.getValue().equals(shape))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns the shape of the type that {@link #nameOf} has named, or null if this version has none. */
+    static @Nullable Shape<?> named(String name) {
+        return ByName.SHAPES.get(name);
+    }
+
+    /** The scalars by the simple names of their types. */
+    private static final class ByName {
+        static final SortedMap<String, Shape<?>> SHAPES = new TreeMap<>();
+
+        static {
+            TABLE.forEach((type, shape) -> SHAPES.put(type.getSimpleName(), shape));
+            TextScalars.TABLE.forEach((type, shape) -> SHAPES.put(type.getSimpleName(), shape));
+        }
     }
 }

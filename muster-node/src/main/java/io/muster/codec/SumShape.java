@@ -38,6 +38,10 @@ final class SumShape implements Shape<Object> {
         return shapes;
     }
 
+    String name() {
+        return name;
+    }
+
     private Variant variantOf(Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Variant variant = byClass.get(type);

@@ -9,12 +9,14 @@ import io.muster.node.peer.NodePorts;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SessionOpener;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dependencies of one group's components.
@@ -39,12 +41,13 @@ public record GroupContext(
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
      */
-    CommandCompatibility compatibility(Supplier<Membership> members) {
+    CommandCompatibility compatibility(Supplier<Membership> members, @Nullable MemberSchemas schemas) {
         return new CommandCompatibility(
                 node,
                 state.handler(),
                 new BulkCompatibility(node, members, state::hasAppliedBulk),
-                state instanceof WriteGate gate ? gate : WriteGate.OPEN);
+                state instanceof WriteGate gate ? gate : WriteGate.OPEN,
+                schemas);
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

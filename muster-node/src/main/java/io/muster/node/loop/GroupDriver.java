@@ -10,7 +10,6 @@ import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Request;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
-import io.muster.node.divergence.PeerMessage;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
@@ -87,7 +86,8 @@ public final class GroupDriver {
         this.groupContext = groupContext;
         this.outlets = outlets;
         this.handoff = new ApplyHandoff(groupContext, outlets);
-        this.stateTraffic = new StateTraffic(groupContext, outlets);
+        this.stateTraffic = new StateTraffic(
+                groupContext, outlets, () -> snapshot().status().membership());
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
@@ -103,8 +103,7 @@ public final class GroupDriver {
             coordinator.ignorePriority();
         }
         SessionOpener sessionOpener = groupContext.sessionOpener(this::knownCommit);
-        CommandCompatibility versions =
-                groupContext.compatibility(() -> snapshot().status().membership());
+        CommandCompatibility versions = stateTraffic.compatibility();
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),
@@ -291,8 +290,8 @@ public final class GroupDriver {
 
     void callsConnected(long peer) {
         begin();
-        calls.callsConnected(peer, now);
         stateTraffic.onConnected(peer);
+        calls.callsConnected(peer, now);
     }
 
     void callsDisconnected(long peer) {
@@ -349,9 +348,7 @@ public final class GroupDriver {
         begin();
         switch (call) {
             case Call.Reply reply -> {
-                if (reply.token() == PeerMessage.TOKEN) {
-                    stateTraffic.onCheck(peer, reply.payload());
-                } else if (!coordinator.reply(reply)) {
+                if (!stateTraffic.onReply(peer, reply) && !coordinator.reply(reply)) {
                     calls.reply(reply, now);
                 }
             }

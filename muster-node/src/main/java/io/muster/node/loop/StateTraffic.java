@@ -5,9 +5,14 @@ import io.muster.node.call.LoopEvent;
 import io.muster.node.divergence.PeerMessage;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
+import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.MemberSchemas;
 import io.muster.raft.Effect;
+import io.muster.raft.Membership;
 import io.muster.raft.Payload;
+import io.muster.release.ApplicationBuild;
 import io.muster.wire.Call;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the snapshot transfers and divergence checks of one group between its peers and this node's other threads. */
@@ -15,13 +20,37 @@ import org.jspecify.annotations.Nullable;
 final class StateTraffic {
     private final GroupContext group;
     private final GroupOutlets outlets;
+    private final Supplier<Membership> members;
+    private final @Nullable MemberSchemas schemas;
 
-    StateTraffic(GroupContext group, GroupOutlets outlets) {
+    StateTraffic(GroupContext group, GroupOutlets outlets, Supplier<Membership> members) {
         this.group = group;
         this.outlets = outlets;
+        this.members = members;
+        ApplicationBuild build =
+                group.state().isCompared() ? ApplicationBuild.of(group.state().handler()) : null;
+        this.schemas = build == null ? null : new MemberSchemas(group.id(), group.node(), members, build.commands());
+    }
+
+    /** Creates the check of writes against the builds of the members. */
+    CommandCompatibility compatibility() {
+        return group.compatibility(members, schemas);
+    }
+
+    /** Handles a reply that carries a peer's schema or hashes. Returns false if it is the answer to a call instead. */
+    boolean onReply(long peer, Call.Reply reply) {
+        if (reply.token() == PeerMessage.TOKEN) {
+            onCheck(peer, reply.payload());
+        } else if (reply.token() == MemberSchemas.TOKEN && schemas != null) {
+            schemas.onSchema(peer, reply.payload());
+        }
+        return reply.token() == PeerMessage.TOKEN || reply.token() == MemberSchemas.TOKEN;
     }
 
     void onConnected(long peer) {
+        if (schemas != null) {
+            schemas.onConnected(peer);
+        }
         onCheck(peer, null);
         outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
     }
@@ -30,7 +59,7 @@ final class StateTraffic {
      * Queues a peer's message for the thread that applies entries, which compares the replicas' state hashes to detect
      * divergence. A null payload means that the peer has just connected.
      */
-    void onCheck(long peer, @Nullable Payload payload) {
+    private void onCheck(long peer, @Nullable Payload payload) {
         if (group.state().isCompared()) {
             outlets.applier(group.id()).offer(new ApplyTask.FromPeer(group.id(), group.state(), peer, payload));
         }

@@ -13,13 +13,15 @@ import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a command out of the log while a member runs a release that cannot apply it.
  *
  * <p>The leader checks this, because only the leader has met every member. The check ends once the command has been
- * applied: a member that lacks it after that was downgraded and cannot take part anyway.
+ * applied: a member that lacks it after that was downgraded and cannot take part anyway. {@link MemberSchemas} checks
+ * the values in a command.
  */
 @ConfinedTo("loop")
 public final class CommandCompatibility {
@@ -29,12 +31,19 @@ public final class CommandCompatibility {
     private final CommandHandler handler;
     private final BulkCompatibility bulk;
     private final WriteGate gate;
+    private final @Nullable MemberSchemas schemas;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
-        this(node, handler, bulk, WriteGate.OPEN);
+        this(node, handler, bulk, WriteGate.OPEN, null);
     }
 
-    public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk, WriteGate gate) {
+    public CommandCompatibility(
+            NodePorts node,
+            CommandHandler handler,
+            BulkCompatibility bulk,
+            WriteGate gate,
+            @Nullable MemberSchemas schemas) {
+        this.schemas = schemas;
         this.gate = gate;
         this.node = node;
         this.handler = handler;
@@ -49,21 +58,23 @@ public final class CommandCompatibility {
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
         MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
-        if (ofBulk != null || !all.isMixed() || gate.hasActiveRelease()) {
+        if (ofBulk != null || gate.hasActiveRelease()) {
             return ofBulk;
         }
         try {
-            for (byte[] command : Envelope.commands(envelope.toArray())) {
+            List<byte[]> commands = all.isMixed() ? Envelope.commands(envelope.toArray()) : List.of();
+            for (byte[] command : commands) {
                 int number = handler.number(command);
                 String older = handler.hasApplied(number) ? null : all.memberLacking(number, node::nameOf);
                 if (older != null) {
                     return lacks(older, handler.describe(command), id);
                 }
             }
+            return schemas == null ? null : schemas.refusal(id, envelope);
         } catch (RuntimeException e) {
             // Malformed commands are rejected elsewhere.
+            return null;
         }
-        return null;
     }
 
     /**
@@ -72,6 +83,9 @@ public final class CommandCompatibility {
      */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id, Payload envelope) {
+        if (schemas != null) {
+            schemas.tell(leader);
+        }
         return Envelope.isBulk(envelope.asBuffer()) ? bulk.refusalToForward(leader, id) : null;
     }
 

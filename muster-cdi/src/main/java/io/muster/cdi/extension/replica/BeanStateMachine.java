@@ -13,6 +13,7 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.Unpacker;
+import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
  * the list, because no command before it is applied again.
  */
-public final class BeanStateMachine implements CommandHandler, ApplicationCode.Provider {
+public final class BeanStateMachine implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
     /** The version of the state's encoding. The oldest encoding has the log time in its place. */
     private static final int FORM = 2;
     /** The marker before the list of commands. It cannot be the name of a bean. */
@@ -73,6 +74,7 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
 
     private final Migrations migrations;
     private final Code code;
+    private final ApplicationBuild build;
 
     /** Whether the state that is being loaded is another release's. */
     private boolean adopting;
@@ -90,6 +92,7 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
             LongSupplier fingerprint) {
         this.migrations = new Migrations(node, beans, plain);
         this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
+        this.build = new ApplicationBuild(fingerprint, table.schema());
         this.events = events;
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
@@ -315,14 +318,16 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
         long count = in.integer();
         for (long i = 0; i < count; i++) {
             String name = in.string();
-            if (adopting) {
+            int number = table.number(name);
+            if (adopting || (!known.contains(number) && table.isDropped(name))) {
                 continue;
             }
-            int number = table.number(name);
             if (!known.contains(number)) {
                 int dot = name.indexOf('.');
                 throw new IllegalStateException("it contains changes made by " + name + ", "
-                        + table.unknown(name.substring(0, dot), name.substring(dot + 1)));
+                        + table.unknown(name.substring(0, dot), name.substring(dot + 1))
+                        + ". If the write was removed on purpose, add @Dropped(\"" + name.substring(dot + 1)
+                        + "\") to its bean");
             }
             applied.put(number, name);
         }
@@ -354,6 +359,11 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
     @Override
     public ApplicationCode applicationCode() {
         return code;
+    }
+
+    @Override
+    public ApplicationBuild applicationBuild() {
+        return build;
     }
 
     /** The beans' part in a switch between releases. */

@@ -4,12 +4,15 @@ import io.muster.CommandRejectedException;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.CommandSchema;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +31,7 @@ public final class CommandTable {
     private static final int PARTS = 3;
 
     private final Map<Key, Command> commands = new HashMap<>();
+    private final Set<String> dropped = new HashSet<>();
     private final String group;
 
     // A hint that any thread may replace. Commands often repeat, and comparing bytes is cheaper than decoding names.
@@ -60,6 +64,8 @@ public final class CommandTable {
     public CommandTable(String group, Collection<ReplicatedBean<?>> beans) {
         this.group = group;
         for (ReplicatedBean<?> bean : beans) {
+            // The id of a write cannot be told from the name of a field, and the name of a field matches no command.
+            bean.state().dropped().forEach(id -> dropped.add(new Key(bean.name(), id).toString()));
             for (BeanMethod method : bean.methods()) {
                 if (method instanceof WriteMethod write) {
                     add(bean, write, write.id());
@@ -122,6 +128,11 @@ public final class CommandTable {
 
     private Command find(Key key, long index) {
         Command command = commands.get(key);
+        if (command == null && isDropped(key.toString())) {
+            throw new IllegalStateException("index " + index + " calls " + key + ", which this build does not know:"
+                    + " @Dropped retires only a write that a snapshot covers. Deploy the build that wrote it, and take"
+                    + " a snapshot on every node");
+        }
         if (command == null) {
             throw new IllegalStateException("index " + index + " calls " + key + ", " + unknown(key.bean(), key.id()));
         }
@@ -182,5 +193,18 @@ public final class CommandTable {
         CRC32C sum = new CRC32C();
         sum.update((group + "/" + name).getBytes(StandardCharsets.UTF_8));
         return (int) sum.getValue();
+    }
+
+    /** Returns whether {@link io.muster.Dropped} on its bean names a command. */
+    boolean isDropped(String name) {
+        return dropped.contains(name);
+    }
+
+    /** Returns the description of the commands that this build can read. */
+    CommandSchema schema() {
+        Map<String, ArgumentsCodec> methods = new HashMap<>();
+        commands.values()
+                .forEach(command -> methods.put(command.name(), command.method().arguments()));
+        return CommandSchema.ofCalls(methods, dropped);
     }
 }

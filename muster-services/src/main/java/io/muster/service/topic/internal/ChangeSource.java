@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
+import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Recoveries;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While the outbox is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,
  * which MessagePack never uses, the number of events, and the length and the bytes of each.
  */
-public final class ChangeSource implements CommandHandler, ApplicationCode.Provider {
+public final class ChangeSource implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
     static final long OUTBOX_BYTES_MAX = 32L << 20;
 
     private static final int WITH_OUTBOX = 0xC1;
@@ -59,6 +60,11 @@ public final class ChangeSource implements CommandHandler, ApplicationCode.Provi
     @Override
     public @Nullable ApplicationCode applicationCode() {
         return ApplicationCode.of(handler);
+    }
+
+    @Override
+    public @Nullable ApplicationBuild applicationBuild() {
+        return ApplicationBuild.of(handler);
     }
 
     EventOutbox outbox() {

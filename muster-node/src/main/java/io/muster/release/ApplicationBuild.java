@@ -1,0 +1,26 @@
+package io.muster.release;
+
+import io.muster.codec.CommandSchema;
+import io.muster.spi.CommandHandler;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The build of an application's state machine. The checks of a group without an active release use it.
+ *
+ * @param fingerprint returns a hash of all code that a command can run; the first call may take long
+ * @param commands what this build can read
+ */
+public record ApplicationBuild(LongSupplier fingerprint, CommandSchema commands) {
+    /** A handler that may know its build. A handler that wraps another asks that one. */
+    public interface Provider {
+        /** Returns the handler's build, or null if it is not known. Any thread may call this. */
+        @Nullable
+        ApplicationBuild applicationBuild();
+    }
+
+    /** Returns the build of a handler, or null for a handler of Muster's own or of plain bytes. */
+    public static @Nullable ApplicationBuild of(CommandHandler handler) {
+        return handler instanceof Provider provider ? provider.applicationBuild() : null;
+    }
+}
