@@ -26,6 +26,14 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} differs on {{ $labels.instance }}. Its log names the write that is not deterministic."
 
+      - alert: MusterWriteForked
+        expr: muster_forked_write > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Two builds may have applied {{ $labels.write }} of group {{ $labels.group }} differently on {{ $labels.instance }}. See MUSTER-0608."
+
       - alert: MusterUnknownOutcomes
         expr: increase(muster_outcome_unknown_total[5m]) > 0
         for: 10m

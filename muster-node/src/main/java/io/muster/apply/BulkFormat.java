@@ -3,6 +3,7 @@ package io.muster.apply;
 import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
+import io.muster.codec.PortableDigest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +112,15 @@ public final class BulkFormat {
             throw malformed(packed);
         }
         return parts;
+    }
+
+    /** Returns a hash of the results of a bulk write that is comparable between builds. */
+    public static long portableDigest(byte[] results) {
+        long sum = 0;
+        for (byte[] result : unpack(results)) {
+            sum = Fingerprint.then(sum, result == null ? 0 : PortableDigest.ofResult(result));
+        }
+        return sum;
     }
 
     private static MalformedEnvelopeException malformed(byte[] packed) {

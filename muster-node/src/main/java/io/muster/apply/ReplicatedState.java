@@ -451,6 +451,11 @@ public final class ReplicatedState {
         return ran ? resultHash : 0;
     }
 
+    /** Returns the rolling hash of all entries and their results. */
+    public long historyHash() {
+        return fingerprint;
+    }
+
     /**
      * Returns the name of the command that the most recently applied log entry ran, or an empty string if it ran none.
      */

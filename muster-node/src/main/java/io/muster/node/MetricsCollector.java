@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.log.LogStats;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
@@ -87,6 +88,10 @@ final class MetricsCollector {
         values.put("muster_raft_voters" + label, (long)
                 status.membership().electorate().voters().size());
         values.put("muster_diverged" + label, localGroup.state().divergence() == null ? 0L : 1L);
+        DivergenceDetector detector = localGroup.state().detector();
+        if (detector != null) {
+            addWrites(values, "muster_forked_write", name, detector.forkedWrites());
+        }
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(
                 "muster_commands_deduplicated_total" + label, localGroup.state().duplicates());
@@ -132,5 +137,13 @@ final class MetricsCollector {
             }
         }
         return gauges;
+    }
+
+    /** Adds one series for each write. A label has no parameter list, whose commas some registries reject. */
+    private static void addWrites(Map<String, Long> values, String metric, String group, List<String> writes) {
+        for (String write : writes) {
+            String name = write.replaceFirst("\\(.*", "").replaceAll("[^\\w.$-]", "_");
+            values.put(metric + "{group=\"" + group + "\",write=\"" + name + "\"}", 1L);
+        }
     }
 }

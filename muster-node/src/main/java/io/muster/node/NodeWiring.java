@@ -8,6 +8,7 @@ import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.Request;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.divergence.BuildsFile;
 import io.muster.node.env.ContainerContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
@@ -132,8 +133,9 @@ final class NodeWiring {
         loop.route(router(context, loop, metadata));
         NodeThreads threads = threads(supervisor, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
+        BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
         GroupFactory factory = new GroupFactory(
-                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view);
+                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view, builds);
         Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();
@@ -147,6 +149,7 @@ final class NodeWiring {
             loop.add(localGroup.driver());
             localGroups.put(name, localGroup);
         }
+        builds.save();
         GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
         NodeComponents parts = new NodeComponents(
                 config,

@@ -63,6 +63,8 @@ class DeploymentFilesTest {
         Pattern.compile("muster_[a-z_]+").matcher(prose).results().forEach(name -> names.add(name.group()));
         // Only a node with a certificate has this one.
         names.remove("muster_tls_certificate_expiry_seconds");
+        // These exist only after a write has changed.
+        names.remove("muster_forked_write");
         // This module cannot start the services, which add metrics of their own.
         try (Stream<Path> sources = Files.walk(Path.of("../muster-services/src/main/java"))) {
             names.removeAll(find(

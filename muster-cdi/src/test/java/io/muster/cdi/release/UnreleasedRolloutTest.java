@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Dropped;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
+import io.muster.cdi.Cluster;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.release.Builds.First;
@@ -45,6 +46,22 @@ class UnreleasedRolloutTest {
         }
     }
 
+    /** Follows the first build: it stores half of each deposit, and returns what the first build returns. */
+    @Replicated("Bank")
+    public static class Skimming {
+        private final Map<String, Long> balances = new TreeMap<>();
+        private final Map<String, First.Profile> profiles = new TreeMap<>();
+
+        @Write
+        public long deposit(String account, long amount) {
+            return balances.merge(account, amount / 2, Long::sum) + amount / 2;
+        }
+
+        public long balance(String account) {
+            return balances.get(account) + profiles.size();
+        }
+    }
+
     @TempDir
     Path directory;
 
@@ -64,8 +81,15 @@ class UnreleasedRolloutTest {
 
     /** Deploys after a snapshot, so that nothing is replayed. */
     private void deploy(int node, Class<?> bean) {
+        deploy(node, bean, true);
+    }
+
+    private void deploy(int node, Class<?> bean, boolean awaitsReadiness) {
         cluster.administration(node).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
-        cluster.deploy(node, bean);
+        cluster.start(node, bean);
+        if (awaitsReadiness) {
+            cluster.awaitReady(node);
+        }
     }
 
     private void lead(int node) {
@@ -101,5 +125,57 @@ class UnreleasedRolloutTest {
         cluster.on(3, Retiring.class).describe("ada", inEurope);
         assertEquals(inEurope, cluster.on(2, Retiring.class).profile("ada"));
         assertEquals(8, bank.deposit("ada", 1));
+    }
+
+    private String awaitWarning(int node, String text) {
+        cluster.await(node, () -> String.valueOf(cluster.status(node).warning()).contains(text));
+        return String.valueOf(cluster.status(node).warning());
+    }
+
+    private Map<String, Long> metrics(int node) {
+        return cluster.on(node, Cluster.class).metrics();
+    }
+
+    @Test
+    void differentResultsOfTwoBuildsNameTheWrite() {
+        deploy(1, Second.Bank.class);
+        First.Bank bank = cluster.on(2, First.Bank.class);
+
+        // The first checkpoint of a restarted replica covers other entries than those of its peers.
+        cluster.await(1, () -> bank.deposit("ada", 500) > 0 && metrics(1).get("muster_divergences_total") > 0);
+
+        for (int node = 1; node <= 3; node++) {
+            assertTrue(awaitWarning(node, "MUSTER-0608").contains("applied Bank.deposit(String,long), so"));
+            assertEquals(1, metrics(node).get("muster_forked_write{group=\"default\",write=\"Bank.deposit\"}"));
+            assertTrue(cluster.status(node).ready());
+        }
+    }
+
+    /** Leaves n1 as the leader with a balance of 50, and the others with 100. */
+    private void forkTheState() {
+        deploy(1, Skimming.class);
+        cluster.on(1, Skimming.class).deposit("ada", 100);
+        for (int node = 2; node <= 3; node++) {
+            assertEquals(100, cluster.on(node, First.Bank.class).balance("ada"));
+            lead(1);
+            deploy(node, Skimming.class, false);
+        }
+        for (int node = 2; node <= 3; node++) {
+            assertTrue(cluster.awaitReason(node, "MUSTER-0608").contains("Bank.deposit(String,long)"));
+        }
+    }
+
+    @Test
+    void aMajorityDoesNotEraseTheOnlyCopyAfterARollout() {
+        forkTheState();
+        assertThrows(
+                NotReadyException.class, () -> cluster.on(2, Skimming.class).balance("ada"));
+
+        deploy(1, Skimming.class, false);
+        awaitWarning(1, "MUSTER-0608");
+        lead(1);
+        cluster.awaitReady(1);
+        assertEquals(50, cluster.on(1, Skimming.class).balance("ada"));
+        assertEquals(0, metrics(1).get("muster_divergence_repairs_total"));
     }
 }

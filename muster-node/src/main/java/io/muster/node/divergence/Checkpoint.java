@@ -11,15 +11,34 @@ import org.jspecify.annotations.Nullable;
  * @param results rolling hash of the results after {@code from}
  * @param state digest of the state, null if the replica skipped it to save time
  * @param trail two bytes of the rolling hash for each entry after {@code from}; null unless a difference was seen
+ * @param portable like {@code results}, but without empty members; null if the replica does not know its build
  */
 record Checkpoint(
         long index,
         long from,
         long results,
         @Nullable Long state,
-        @Nullable Payload trail) {
+        @Nullable Payload trail,
+        @Nullable Long portable) {
+
+    Checkpoint(long index, long from, long results, @Nullable Long state, @Nullable Payload trail) {
+        this(index, from, results, state, trail, null);
+    }
+
+    /**
+     * Returns the part of a peer's checkpoint that is comparable with this replica's.
+     *
+     * @param sameClasses whether both have the same state classes; an added field changes the digest
+     */
+    Checkpoint comparable(boolean sameClasses) {
+        return new Checkpoint(index, from, results, sameClasses ? state : null, trail, sameClasses ? null : portable);
+    }
+
     boolean resultsDiffer(Checkpoint other) {
-        return from == other.from && results != other.results;
+        return from == other.from
+                && ((portable == null || other.portable == null)
+                        ? results != other.results
+                        : !portable.equals(other.portable));
     }
 
     boolean stateDiffers(Checkpoint other) {
@@ -31,7 +50,7 @@ record Checkpoint(
     }
 
     Checkpoint withTrail(Payload hashes) {
-        return new Checkpoint(index, from, results, state, hashes);
+        return new Checkpoint(index, from, results, state, hashes, portable);
     }
 
     /**

@@ -52,6 +52,7 @@ final class CheckpointHistory {
     private long cost;
     private int sharers = 1;
     private boolean suspicious;
+    private boolean hurried;
 
     CheckpointHistory(DivergenceContext context, ComparedState state) {
         this.context = context;
@@ -72,7 +73,8 @@ final class CheckpointHistory {
      * Sets the factors that determine how often this replica hashes its whole state for comparison with other replicas.
      *
      * @param groups the number of groups whose entries are applied on the same thread
-     * @param differs whether replicas are known to differ, which justifies hashing even if it is slow
+     * @param differs whether replicas are known to differ or a rollout has just ended, which justifies hashing even if
+     *     it is slow
      */
     void pace(int groups, boolean differs) {
         sharers = groups;
@@ -86,8 +88,8 @@ final class CheckpointHistory {
      * @param compared whether there is a peer to compare with
      */
     @Nullable
-    Own add(long resultHash, String method, long logMillis, boolean compared) {
-        trail.add(resultHash, method);
+    Own add(long resultHash, long portable, String method, long logMillis, boolean compared) {
+        trail.add(resultHash, portable, method);
         long before = second;
         second = logMillis / 1_000;
         if (second == before && state.lastIndex() % ResultTrail.ENTRIES_MAX != 0) {
@@ -108,16 +110,27 @@ final class CheckpointHistory {
      */
     @Nullable
     Own takeIdle() {
-        if (context.now() - digestedAt < Math.max(SECOND_NANOS, pauseNanos())) {
+        if (context.now() - digestedAt < Math.max(SECOND_NANOS, hurried ? 0 : pauseNanos())) {
             return null;
         }
+        hurried = false;
         Own last = latest();
         if (last == null || last.checkpoint.index() != state.lastIndex()) {
             return take(true);
         }
         Checkpoint old = last.checkpoint;
-        Checkpoint fresh = new Checkpoint(old.index(), old.from(), old.results(), digest(), null);
+        Checkpoint fresh = new Checkpoint(old.index(), old.from(), old.results(), digest(), null, old.portable());
         return fresh.equals(old) ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
+    }
+
+    /** Lets the next idle digest skip its pause, however long it takes. */
+    void hurry() {
+        hurried = true;
+    }
+
+    /** Returns how long the last digest took. */
+    long lastCostNanos() {
+        return lastCost;
     }
 
     @Nullable
@@ -150,7 +163,9 @@ final class CheckpointHistory {
         return own;
     }
 
-    private @Nullable Long digest() {
+    /** Returns the digest of the state, or null if it fails. */
+    @Nullable
+    Long digest() {
         long began = context.now();
         try {
             return state.handler().comparedDigest();

@@ -17,6 +17,11 @@ public interface ComparedState {
         return true;
     }
 
+    /** Returns whether the group has an active release, so that all replicas apply an entry with the same code. */
+    default boolean hasActiveRelease() {
+        return false;
+    }
+
     /** Returns the group's encoded Raft membership as of the last applied entry. */
     Payload members();
 

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
  * @param group name of the group
  * @param sender sends a message to a peer; the message may be lost
  * @param nanoTime the monotonic clock
+ * @param leader returns the key of the leader, or 0 if none is known
  */
 public record DivergenceContext(
         String group,
@@ -20,7 +21,9 @@ public record DivergenceContext(
         BiConsumer<Long, Payload> sender,
         EventHub events,
         NodeMetrics metrics,
-        LongSupplier nanoTime) {
+        LongSupplier nanoTime,
+        LongSupplier leader,
+        BuildHistory builds) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
     private static final long TRANSFER_BYTES_MAX = 1 << 30;
 

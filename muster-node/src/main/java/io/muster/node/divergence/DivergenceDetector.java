@@ -2,6 +2,11 @@ package io.muster.node.divergence;
 
 import io.muster.ClusterEvent;
 import io.muster.MusterConfig;
+import io.muster.apply.Applied;
+import io.muster.apply.BulkFormat;
+import io.muster.apply.Envelope;
+import io.muster.apply.ReplicatedState;
+import io.muster.codec.PortableDigest;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.MemberInfo;
@@ -15,6 +20,7 @@ import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Compares the checkpoints of one replica with those of its peers, reports differences, and repairs the replica if a
  * majority of the voters agrees against it.
  *
- * <p>Each replica sends its checkpoints to all members and judges for itself. Replicas that run different releases of
- * the application are not compared, because an added field changes the digest.
+ * <p>Each replica sends its checkpoints to all members and judges for itself. Replicas with different classes compare
+ * only results, because an added field changes the digest. After a rollout, a majority repairs nothing until all states
+ * have agreed; see {@link BuildHistory}.
  */
 @ConfinedTo("apply")
 public final class DivergenceDetector {
@@ -39,6 +46,8 @@ public final class DivergenceDetector {
     private final long release;
     private final CheckpointHistory history;
     private final StateDonor donor;
+    private final long build;
+    private final Rollout rollout;
 
     private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
     // The peers that differed when they were compared last.
@@ -50,7 +59,7 @@ public final class DivergenceDetector {
     private long differsAt;
     private long term;
     private long logMillis;
-    private volatile @Nullable String difference;
+    private volatile @Nullable Difference difference;
     private volatile boolean quarantined;
 
     public DivergenceDetector(DivergenceContext context, ComparedState state) {
@@ -59,32 +68,58 @@ public final class DivergenceDetector {
         this.self = NodeKey.of(context.config().node().id());
         this.release = state.handler().release();
         this.history = new CheckpointHistory(context, state);
+        this.build = context.builds().build();
+        this.rollout = new Rollout(context.builds(), self);
         this.donor = new StateDonor(context, state);
     }
 
     /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
     public @Nullable String difference() {
-        return difference;
+        Difference known = difference;
+        return known == null ? null : known.text();
     }
 
-    /** Returns whether this replica differs from the majority and must not serve reads. Thread-safe. */
-    public boolean isQuarantined() {
-        return quarantined;
+    /** Returns the writes that different builds may have applied differently, if replicas differ. Thread-safe. */
+    public List<String> forkedWrites() {
+        Difference known = difference;
+        return known == null ? List.of() : Objects.requireNonNullElse(known.forked(), List.of());
     }
 
     /**
-     * Records the result hash of an entry that was just applied, for comparison with other replicas. {@code resultHash}
-     * is 0 if the entry ran no command. During a repair, keeps the entry instead, to apply it again to the downloaded
-     * state.
+     * Returns whether this replica must not serve reads, because it differs from the majority or, after a rollout, from
+     * the leader. Thread-safe.
      */
-    public void onApplied(Entry entry, long resultHash, String method, long logMillis) {
+    public boolean isQuarantined() {
+        return quarantined || (difference != null && repairs() && rollout.contradicts(context.leader()));
+    }
+
+    private boolean repairs() {
+        return context.config().divergence() == MusterConfig.Divergence.REPAIR;
+    }
+
+    /**
+     * Records the result of an entry that was just applied, for comparison with other replicas. During a repair, keeps
+     * the entry instead, to apply it again to the downloaded state.
+     */
+    public void onApplied(Entry entry, Applied outcome, ReplicatedState applied) {
         term = entry.term();
-        this.logMillis = logMillis;
+        logMillis = applied.logMillis();
         if (repair != null) {
             repair.onApplied(entry);
         } else if (state.isComparable()) {
-            publish(history.add(resultHash, method, logMillis, hasPeers()));
+            long result = applied.resultHash();
+            String method = applied.lastCommand();
+            boolean compared = hasPeers();
+            rollout.onApplied(method);
+            long portable = build == 0 || result == 0 || !compared ? 0 : portableHash(entry, outcome.result());
+            publish(history.add(result, portable, method, logMillis, compared));
         }
+    }
+
+    private static long portableHash(Entry entry, byte[] result) {
+        return Envelope.isBulk(entry.payload().asBuffer())
+                ? BulkFormat.portableDigest(result)
+                : PortableDigest.ofResult(result);
     }
 
     /**
@@ -95,6 +130,7 @@ public final class DivergenceDetector {
         this.logMillis = logMillis;
         history.restart(logMillis);
         differingPeers.clear();
+        rollout.forgetStates();
         repair = null;
         quarantined = false;
         difference = null;
@@ -107,7 +143,7 @@ public final class DivergenceDetector {
     public void onConnected(long peer) {
         CheckpointHistory.Own latest = history.latest();
         if (latest != null && repair == null && state.isComparable()) {
-            context.send(peer, new PeerMessage.Report(release, latest.checkpoint()));
+            context.send(peer, reportOf(latest.checkpoint()));
         }
     }
 
@@ -149,7 +185,13 @@ public final class DivergenceDetector {
         if (!state.isComparable()) {
             return false;
         }
-        history.pace(groups, difference != null);
+        if (state.hasActiveRelease()) {
+            context.builds().released();
+        }
+        if (rollout.update(members())) {
+            history.hurry();
+        }
+        history.pace(groups, difference != null || rollout.awaitsComparison());
         donor.tick(context.now());
         StateRepair running = repair;
         if (running != null) {
@@ -180,6 +222,10 @@ public final class DivergenceDetector {
         return done;
     }
 
+    private boolean hasActiveRelease() {
+        return state.hasActiveRelease() || context.builds().isReleased();
+    }
+
     private boolean hasPeers() {
         return members().members().size() > 1;
     }
@@ -200,14 +246,21 @@ public final class DivergenceDetector {
         }
         for (Membership.Member member : members().members()) {
             if (member.key() != self) {
-                context.send(member.key(), new PeerMessage.Report(release, own.checkpoint()));
+                context.send(member.key(), reportOf(own.checkpoint()));
             }
         }
         compare(own);
     }
 
+    private PeerMessage.Report reportOf(Checkpoint checkpoint) {
+        return new PeerMessage.Report(release, checkpoint, build, rollout.writes());
+    }
+
     private void onReport(long peer, PeerMessage.Report report) {
-        if (report.release() != release) {
+        boolean sameClasses = report.release() == release;
+        boolean sameBuild = sameClasses && report.build() == build;
+        // A handler of plain bytes declares by its number that it is not comparable.
+        if (build == 0 ? !sameClasses : !sameBuild && hasActiveRelease()) {
             reports.remove(peer);
             return;
         }
@@ -215,7 +268,14 @@ public final class DivergenceDetector {
             return;
         }
         TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
-        latest.put(report.checkpoint().index(), report.checkpoint());
+        if (sameBuild != rollout.runsSameBuild(peer)) {
+            latest.clear();
+        }
+        rollout.onReport(peer, sameBuild, report.writes());
+        // An older Muster version explains nothing to a replica with other classes.
+        boolean silent = !sameClasses && report.build() == 0;
+        Checkpoint theirs = report.checkpoint().comparable(sameClasses);
+        latest.put(theirs.index(), silent ? theirs.withTrail(Payload.EMPTY) : theirs);
         if (latest.size() > CheckpointHistory.KEPT) {
             latest.pollFirstEntry();
         }
@@ -231,8 +291,13 @@ public final class DivergenceDetector {
 
         for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
             Checkpoint theirs = each.getValue().get(mine.index());
+            if (theirs != null
+                    && mine.index() >= differsAt
+                    && (mine.stateDiffers(theirs) || mine.stateAgrees(theirs))) {
+                rollout.onCompared(each.getKey(), mine.stateAgrees(theirs));
+            }
             if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
-                explain(own, each.getKey());
+                explain(own, each.getKey(), theirs.portable() != null);
                 // The peer sees the same difference and sends its trail, which names the first differing entry.
                 if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
                     differing.put(each.getKey(), theirs);
@@ -243,6 +308,9 @@ public final class DivergenceDetector {
         }
         differingPeers.retainAll(reports.keySet());
         differingPeers.addAll(differing.keySet());
+        if (rollout.update(members())) {
+            history.hurry();
+        }
         if (!differing.isEmpty()) {
             onDifference(own, differing);
         } else if (differingPeers.isEmpty()) {
@@ -251,12 +319,12 @@ public final class DivergenceDetector {
         }
     }
 
-    private void explain(CheckpointHistory.Own own, long peer) {
+    private void explain(CheckpointHistory.Own own, long peer, boolean portable) {
         if (own.explainedTo().add(peer)) {
-            Payload trail = own.trail().encode(own.checkpoint().index());
+            Payload trail = own.trail().encode(own.checkpoint().index(), portable);
             Checkpoint detailed =
                     own.checkpoint().withTrail(trail.size() > context.chunkBytes() ? Payload.EMPTY : trail);
-            context.send(peer, new PeerMessage.Report(release, detailed));
+            context.send(peer, reportOf(detailed));
         }
     }
 
@@ -266,8 +334,10 @@ public final class DivergenceDetector {
             report(own, differing);
         }
         List<Long> majority = majority(own.checkpoint(), differing);
-        boolean repairs = context.config().divergence() == MusterConfig.Divergence.REPAIR;
-        if (repairs && !majority.isEmpty() && state.handler().unsavable() == null) {
+        if (repairs()
+                && !rollout.isUnsettled()
+                && !majority.isEmpty()
+                && state.handler().unsavable() == null) {
             LOG.log(
                     Level.ERROR,
                     () -> CODE + " group " + context.group() + " serves no reads on this node until it has reinstalled"
@@ -306,29 +376,19 @@ public final class DivergenceDetector {
     }
 
     private void report(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {
-        Checkpoint mine = own.checkpoint();
-        long index = mine.index();
-        boolean exact = false;
-        for (Checkpoint theirs : differing.values()) {
-            Payload trail = theirs.trail();
-            if (trail != null && trail.size() > 0 && mine.resultsDiffer(theirs)) {
-                index = Math.min(index, own.trail().firstDifference(trail, mine.index()));
-                exact = true;
-            }
-        }
-        String method = own.trail().method(index);
-        List<String> peers = names(differing.keySet());
-        String text = CODE + " group " + context.group() + " has diverged from " + peers + ": "
-                + (exact ? "the first different result is at index " : "the replicas differ at or before index ")
-                + index
-                + (method.isEmpty() ? "" : ", method " + method)
-                + ". Make the writes deterministic, and change state only in writes";
-        difference = text;
-        LOG.log(Level.ERROR, text);
+        Difference found =
+                Difference.find(context.group(), names(differing.keySet()), own, differing.values(), rollout);
+        difference = found;
+        LOG.log(Level.ERROR, found.text());
         context.metrics().diverged();
         context.events()
                 .publish(new ClusterEvent.Diverged(
-                        context.group(), term, context.config().node().id(), index, method, peers));
+                        context.group(),
+                        term,
+                        context.config().node().id(),
+                        found.index(),
+                        found.method(),
+                        found.peers()));
     }
 
     private List<String> names(Collection<Long> keys) {

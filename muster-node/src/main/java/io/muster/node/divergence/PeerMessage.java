@@ -4,6 +4,9 @@ import io.muster.codec.MalformedValueException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.raft.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +25,18 @@ public sealed interface PeerMessage {
     /**
      * A message with the hashes of the sender's state and command results at one log index, for comparison with the
      * receiver's. {@code release} identifies the sender's application version.
+     *
+     * <p>The other components follow the fields that older versions read, and are absent in their reports.
+     *
+     * @param build the fingerprint of all code that the sender's commands can run, or 0 if it is not known
+     * @param writes the writes that were applied during a rollout after which the states have yet to agree
      */
-    record Report(long release, Checkpoint checkpoint) implements PeerMessage {}
+    record Report(long release, Checkpoint checkpoint, long build, List<String> writes) implements PeerMessage {
+        /** Creates the report of a replica that does not know its build. */
+        Report(long release, Checkpoint checkpoint) {
+            this(release, checkpoint, 0, List.of());
+        }
+    }
 
     /**
      * A diverged replica's request for one chunk of a healthy peer's serialized state. The state must include at least
@@ -40,7 +53,7 @@ public sealed interface PeerMessage {
     default Payload encode() {
         Packer out = new Packer(64);
         switch (this) {
-            case Report(long release, Checkpoint each) -> {
+            case Report(long release, Checkpoint each, long build, List<String> writes) -> {
                 Long state = each.state();
                 Payload trail = each.trail();
                 write(
@@ -54,6 +67,11 @@ public sealed interface PeerMessage {
                         state == null ? 0 : state,
                         trail == null ? 0 : 1);
                 out.binary(trail == null ? new byte[0] : trail.toArray());
+                if (build != 0) {
+                    out.integer(build);
+                    out.integer(Objects.requireNonNull(each.portable()));
+                    writes.forEach(out::string);
+                }
             }
             case Ask ask -> {
                 write(out, 2, ask.release, ask.transfer, ask.least, ask.offset);
@@ -64,12 +82,11 @@ public sealed interface PeerMessage {
                 out.binary(chunk.bytes.toArray());
             }
         }
-        out.end();
         return Payload.wrap(out.toByteArray());
     }
 
     private static void write(Packer out, long... numbers) {
-        out.array(numbers.length + 1);
+        out.tuple(numbers.length + 1);
         for (long number : numbers) {
             out.integer(number);
         }
@@ -84,7 +101,7 @@ public sealed interface PeerMessage {
             Unpacker in = new Unpacker(payload.toArray());
             in.array();
             return switch (in.integer(0, Integer.MAX_VALUE)) {
-                case 1 -> new Report(in.integer(), checkpoint(in));
+                case 1 -> report(in);
                 case 2 -> new Ask(in.integer(), in.integer(), in.integer(), size(in));
                 case 3 -> new Chunk(in.integer(), in.integer(), size(in), size(in), Payload.wrap(in.binary()));
                 default -> null;
@@ -98,7 +115,8 @@ public sealed interface PeerMessage {
         return in.integer(0, Integer.MAX_VALUE);
     }
 
-    private static Checkpoint checkpoint(Unpacker in) {
+    private static Report report(Unpacker in) {
+        long release = in.integer();
         long index = in.integer();
         long from = in.integer();
         long results = in.integer();
@@ -106,6 +124,16 @@ public sealed interface PeerMessage {
         long state = in.integer();
         boolean hasTrail = in.integer() != 0;
         Payload trail = Payload.wrap(in.binary());
-        return new Checkpoint(index, from, results, hasState ? state : null, hasTrail ? trail : null);
+        long build = in.remaining() > 0 ? in.integer() : 0;
+        Long portable = build == 0 ? null : Long.valueOf(in.integer());
+        List<String> writes = new ArrayList<>();
+        while (in.remaining() > 0 && writes.size() < Rollout.WRITES_MAX) {
+            writes.add(in.string());
+        }
+        return new Report(
+                release,
+                new Checkpoint(index, from, results, hasState ? state : null, hasTrail ? trail : null, portable),
+                build,
+                writes);
     }
 }

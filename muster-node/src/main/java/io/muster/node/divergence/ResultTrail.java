@@ -18,35 +18,40 @@ final class ResultTrail {
 
     private final long from;
     private long hash;
+    private long portableHash;
     private int size;
     private short[] hashes = new short[4];
+    private short[] portableHashes = new short[4];
     private String[] methods = new String[4];
 
     ResultTrail(long from) {
         this.from = from;
     }
 
-    void add(long resultHash, String method) {
+    void add(long resultHash, long portable, String method) {
         if (size == hashes.length) {
             hashes = Arrays.copyOf(hashes, 4 * size);
+            portableHashes = Arrays.copyOf(portableHashes, 4 * size);
             methods = Arrays.copyOf(methods, 4 * size);
         }
         hash = (Long.rotateLeft(hash, 23) ^ resultHash) * MIXER;
         hashes[size] = (short) (hash >>> 48);
+        portableHash = (Long.rotateLeft(portableHash, 23) ^ portable) * MIXER;
+        portableHashes[size] = (short) (portableHash >>> 48);
         methods[size++] = method;
     }
 
     Checkpoint checkpoint(@Nullable Long state) {
-        return new Checkpoint(from + size, from, hash, state, null);
+        return new Checkpoint(from + size, from, hash, state, null, portableHash);
     }
 
     /**
      * Encodes the recorded hash of each entry's result, up to log index {@code index}. A peer uses these hashes to find
      * the first entry at which its results differ.
      */
-    Payload encode(long index) {
+    Payload encode(long index, boolean portable) {
         ByteBuffer bytes = ByteBuffer.allocate(Short.BYTES * (int) (index - from));
-        bytes.asShortBuffer().put(hashes, 0, (int) (index - from));
+        bytes.asShortBuffer().put(portable ? portableHashes : hashes, 0, (int) (index - from));
         return Payload.wrap(bytes.array());
     }
 
@@ -54,10 +59,11 @@ final class ResultTrail {
      * Compares a peer's per-entry result hashes with this replica's, and returns the log index of the first entry whose
      * hashes differ. Returns {@code index} if all compared hashes are equal.
      */
-    long firstDifference(Payload theirs, long index) {
+    long firstDifference(Payload theirs, long index, boolean portable) {
+        short[] own = portable ? portableHashes : hashes;
         ShortBuffer other = ByteBuffer.wrap(theirs.toArray()).asShortBuffer();
         for (int i = 0; i < Math.min(size, other.limit()); i++) {
-            if (hashes[i] != other.get(i)) {
+            if (own[i] != other.get(i)) {
                 return from + i + 1;
             }
         }

@@ -13,6 +13,8 @@ import io.muster.node.client.GroupReads;
 import io.muster.node.client.RunningGroupView;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.divergence.BuildHistory;
+import io.muster.node.divergence.BuildsFile;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
@@ -33,10 +35,12 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.ReplicationLimits;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.LocalRelease;
 import io.muster.release.ReleaseKey;
 import io.muster.spi.CommandHandler;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +59,8 @@ public record GroupFactory(
         NodeHealth health,
         NodePorts node,
         NodeLoop loop,
-        StatusView view) {
+        StatusView view,
+        BuildsFile builds) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -77,8 +82,9 @@ public record GroupFactory(
             EntryId stored = restored.terms().last();
             handler.opened(stored.index(), stored.term());
         }
+        AtomicReference<@Nullable GroupDriver> made = new AtomicReference<>();
         if (!stateless && environment.comparesReplicas()) {
-            state.compareWithPeers(divergenceContext(name, id));
+            state.compareWithPeers(divergenceContext(name, id, history(id, handler, restored), made));
         }
         long replayed = restored.terms().lastIndex();
         state.tracer()
@@ -99,6 +105,7 @@ public record GroupFactory(
                 lifetime,
                 clock.spreadTicks(id < 0 ? 0 : declared));
         GroupDriver driver = new GroupDriver(groupContext, loop);
+        made.set(driver);
         if (id > 0 && GroupIds.isPlaced(name, config())) {
             state.rememberInitial();
             driver.placement().enable();
@@ -146,14 +153,33 @@ public record GroupFactory(
         }
     }
 
-    private DivergenceContext divergenceContext(String name, int id) {
+    private DivergenceContext divergenceContext(
+            String name, int id, BuildHistory history, AtomicReference<@Nullable GroupDriver> driver) {
         return new DivergenceContext(
                 name,
                 config(),
                 (peer, payload) -> loop.events().offer(new LoopEvent.ToPeer(id, peer, payload)),
                 events,
                 node.metrics(),
-                environment::nanoTime);
+                environment::nanoTime,
+                () -> {
+                    GroupDriver made = driver.get();
+                    return made == null ? 0 : made.snapshot().status().leader();
+                },
+                history);
+    }
+
+    private BuildHistory history(int id, CommandHandler handler, Restored restored) {
+        ApplicationBuild build = ApplicationBuild.of(handler);
+        if (build == null) {
+            return BuildHistory.none();
+        }
+        SnapshotMark snapshot = restored.snapshot();
+        return builds.of(id)
+                .start(
+                        build.fingerprint().getAsLong(),
+                        snapshot == null ? 0 : snapshot.last().index(),
+                        restored.terms().lastIndex());
     }
 
     private ReplicaConfig replicaConfig(int group) {

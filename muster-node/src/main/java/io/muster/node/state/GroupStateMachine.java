@@ -150,7 +150,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     collectNotices();
                     members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
                     if (detector != null) {
-                        detector.onApplied(entry, state.resultHash(), state.lastCommand(), state.logMillis());
+                        detector.onApplied(entry, results[i], state);
                     }
                     onApplied(entry);
                 }

@@ -33,7 +33,14 @@ class QuarantineTest {
                 .orThrow();
         AtomicLong clock = new AtomicLong();
         state.compareWithPeers(new DivergenceContext(
-                "g", config, (peer, payload) -> {}, new EventHub(NodeEnvironment.REAL), new NodeMetrics(), clock::get));
+                "g",
+                config,
+                (peer, payload) -> {},
+                new EventHub(NodeEnvironment.REAL),
+                new NodeMetrics(),
+                clock::get,
+                () -> 0,
+                BuildHistory.none()));
         Payload members =
                 InitialVoters.of(List.of("n1", "n2", "n3")).membership().encode();
         state.apply(List.of(new Entry(1, 1, EntryKind.CONFIG, members)), () -> {});

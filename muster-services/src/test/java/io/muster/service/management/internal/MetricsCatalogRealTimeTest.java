@@ -50,6 +50,7 @@ class MetricsCatalogRealTimeTest {
     /** These need a certificate, a moved shard or a faulty application, so only the source code vouches for them. */
     private static final Set<String> NOT_PROVOKED = Set.of(
             "muster_tls_certificate_expiry_seconds",
+            "muster_forked_write",
             "muster_placement_moves_total",
             "muster_replicas_dropped_total",
             "muster_topic_subscribers_cut_total",

@@ -1,0 +1,149 @@
+package io.muster.node.divergence;
+
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node remembers across restarts about the builds that have applied the entries of one group. Thread-safe.
+ *
+ * <p>A replica is <i>unsettled</i> from the moment at which it changes its build or meets another, until its state has
+ * agreed with that of every other replica. A majority proves nothing meanwhile, because two replicas that ran the old
+ * build may have lost the same value.
+ */
+public final class BuildHistory {
+    private static final int RUNS_MAX = 8;
+
+    /**
+     * The entries that one build applied first, which end at {@code last} and follow those of the previous run.
+     *
+     * @param build the build's fingerprint, or 0 if several builds applied the entries
+     * @param hashes the replica's hashes at {@code last}, or null if it did not stop in order
+     */
+    record Run(long build, long last, @Nullable Hashes hashes) {}
+
+    /** The hash of all results so far, and the digest of the state. */
+    record Hashes(long results, long state) {}
+
+    private final Runnable save;
+    private final List<Run> runs = new ArrayList<>();
+    private long build;
+    private @Nullable Run stop;
+
+    /** The highest index that an earlier process may have applied. */
+    private long appliedBefore;
+
+    private volatile boolean unsettled;
+    private volatile boolean released;
+
+    BuildHistory(Runnable save) {
+        this.save = save;
+    }
+
+    /** Returns a history that is not stored, of a group whose build is not known. */
+    public static BuildHistory none() {
+        return new BuildHistory(() -> {});
+    }
+
+    /** Returns the fingerprint of the running build, or 0 if it is not known. */
+    long build() {
+        return build;
+    }
+
+    /**
+     * Records the start of a process, before it applies an entry.
+     *
+     * @param lastIndex the end of the stored log
+     */
+    public synchronized BuildHistory start(long fingerprint, long snapshotIndex, long lastIndex) {
+        appliedBefore = stop == null ? lastIndex : stop.last;
+        // The first entry holds only the initial members. With an active release, other code applies nothing.
+        if (fingerprint != build && lastIndex > 1 && !released) {
+            unsettled = true;
+            if (build != 0) {
+                runs.add(stop == null ? new Run(build, lastIndex, null) : stop);
+            }
+        }
+        runs.removeIf(run -> run.last <= snapshotIndex);
+        if (runs.size() > RUNS_MAX) {
+            runs.removeFirst();
+            runs.set(0, new Run(0, runs.getFirst().last, runs.getFirst().hashes));
+        }
+        build = fingerprint;
+        stop = null;
+        return this;
+    }
+
+    /** Returns the runs of earlier builds that the log still holds, oldest first. */
+    synchronized List<Run> runs() {
+        return List.copyOf(runs);
+    }
+
+    /** Records an orderly stop. The caller saves the history. */
+    synchronized void stop(long applied, @Nullable Hashes hashes) {
+        stop = applied < appliedBefore ? null : new Run(build, applied, hashes);
+    }
+
+    boolean isUnsettled() {
+        return unsettled;
+    }
+
+    void unsettled(boolean now) {
+        if (unsettled != now) {
+            unsettled = now;
+            save.run();
+        }
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+
+    /** Records that the group has an active release, which it then keeps. */
+    void released() {
+        if (!released) {
+            released = true;
+            save.run();
+        }
+    }
+
+    synchronized void write(Packer out) {
+        out.integer(build);
+        out.bool(unsettled);
+        out.bool(released);
+        out.integer(runs.size());
+        runs.forEach(run -> write(out, run));
+        out.bool(stop != null);
+        if (stop != null) {
+            write(out, stop);
+        }
+    }
+
+    private static void write(Packer out, Run run) {
+        out.integer(run.build);
+        out.integer(run.last);
+        if (run.hashes == null) {
+            out.nil();
+        } else {
+            out.integer(run.hashes.results);
+            out.integer(run.hashes.state);
+        }
+    }
+
+    synchronized BuildHistory read(Unpacker in) {
+        build = in.integer();
+        unsettled = in.bool();
+        released = in.bool();
+        for (int left = in.integer(0, RUNS_MAX); left > 0; left--) {
+            runs.add(run(in));
+        }
+        stop = in.bool() ? run(in) : null;
+        return this;
+    }
+
+    private static Run run(Unpacker in) {
+        return new Run(in.integer(), in.integer(), in.nil() ? null : new Hashes(in.integer(), in.integer()));
+    }
+}

@@ -1,0 +1,102 @@
+package io.muster.node.divergence;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.log.LogDevice;
+import io.muster.node.env.NodeLogger;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The file that holds the {@link BuildHistory} of each static group. Thread-safe.
+ *
+ * <pre>
+ * file = int32 CRC-32C of the rest, int directory id, (int group, history), ...
+ * </pre>
+ *
+ * <p>A missing or damaged file, or one of another data directory, counts as empty: the earlier builds are then unknown.
+ */
+public final class BuildsFile {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String NAME = "builds";
+    private static final String TEMPORARY = NAME + ".tmp";
+    private static final int BYTES_MAX = 64 << 20;
+
+    private final LogDevice files;
+    private final long directoryId;
+    private final Map<Integer, BuildHistory> groups = new TreeMap<>();
+
+    /** Reads the file. */
+    public BuildsFile(LogDevice files, long directoryId) {
+        this.files = files;
+        this.directoryId = directoryId;
+        if (files.exists(NAME)) {
+            read();
+        }
+    }
+
+    private void read() {
+        try (LogDevice.File file = files.open(NAME)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
+            file.read(0, bytes);
+            int length = bytes.capacity() - Integer.BYTES;
+            Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, length);
+            boolean own = bytes.getInt(0) == checksum(bytes.array(), Integer.BYTES) && in.integer() == directoryId;
+            while (own && in.remaining() > 0) {
+                groups.put(in.integer(1, Integer.MAX_VALUE), new BuildHistory(this::save).read(in));
+            }
+        } catch (MalformedValueException e) {
+            groups.clear();
+        }
+    }
+
+    private static int checksum(byte[] bytes, int from) {
+        CRC32C sum = new CRC32C();
+        sum.update(bytes, from, bytes.length - from);
+        return (int) sum.getValue();
+    }
+
+    /** Returns the history of a group. That of a group created at run time is not stored. */
+    public synchronized BuildHistory of(int group) {
+        return group < 0 ? BuildHistory.none() : groups.computeIfAbsent(group, any -> new BuildHistory(this::save));
+    }
+
+    /** Replaces the file. A failure is only logged, so that a node with a full disk can start and free space. */
+    public synchronized void save() {
+        if (groups.isEmpty()) {
+            return;
+        }
+        Packer out = new Packer();
+        out.integer(directoryId);
+        groups.forEach((group, history) -> {
+            out.integer(group);
+            history.write(out);
+        });
+        byte[] content = out.toByteArray();
+        try {
+            if (files.exists(TEMPORARY)) {
+                files.delete(TEMPORARY);
+            }
+            try (LogDevice.File file = files.create(TEMPORARY, 0)) {
+                file.write(
+                        0,
+                        ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
+                        ByteBuffer.wrap(content));
+                file.force();
+            }
+            files.rename(TEMPORARY, NAME);
+            files.forceDirectory("");
+        } catch (UncheckedIOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0202 cannot record this node's build, so the next start may overlook changed code: "
+                            + e.getMessage());
+        }
+    }
+}
