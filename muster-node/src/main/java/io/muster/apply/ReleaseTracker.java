@@ -105,7 +105,7 @@ public final class ReleaseTracker {
     LocalRelease local() {
         if (local == null) {
             throw new IllegalStateException("the group has been run with muster.release, which its state machine in"
-                    + " this build does not support. Deploy a build with its replicated beans");
+                    + " this build does not support. Deploy a build with its replicated beans, or its codeVersion()");
         }
         return local;
     }

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -221,5 +224,28 @@ class ReleaseLedgerTest {
             byte[] cut = Arrays.copyOf(envelope, envelope.length - 1);
             assertThrows(MalformedEnvelopeException.class, () -> Envelope.check(EntryKind.SESSION, cut));
         });
+    }
+
+    @Test
+    void theEncodingInSnapshotsNeverChanges() {
+        open(A);
+        log(new Announce(1, 2, B, "x"));
+        log(new Abort(seal(B), "y"));
+        log(new Approve(B));
+        log(new AcceptLoss(B));
+        ledger = ledger.afterConfiguration(++index, Membership.ofVoters(1)).afterRecovery(new EntryId(++index, 3));
+        command();
+        seal(B);
+        String golden = "0a0407010b0b0a0b03a17901010b0502a178c30d000b010c";
+
+        assertEquals(golden, encoded(ledger));
+        assertEquals(
+                golden, encoded(ReleaseLedger.read(new Unpacker(HexFormat.of().parseHex(golden)))));
+    }
+
+    private static String encoded(ReleaseLedger saved) {
+        Packer out = new Packer();
+        saved.write(out);
+        return HexFormat.of().formatHex(out.toByteArray());
     }
 }

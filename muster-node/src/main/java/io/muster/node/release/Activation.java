@@ -59,7 +59,8 @@ final class Activation {
 
     private void judge(ReleaseView view) {
         boolean unused = group.state().lastCommand() == 0;
-        String found = null;
+        // The first switch gives every replica the state of one, which may be the wrong one.
+        String found = group.state().divergence() == null ? null : "the replicas differ";
         possible = true;
         for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
             String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
