@@ -226,13 +226,13 @@ final class RandomDeployments implements AutoCloseable {
         ids.stream().filter(id -> cluster.build(id) != build).forEach(id -> cluster.deploy(id, build));
         BooleanSupplier done = () ->
                 ids.stream().allMatch(cluster::isReady) && holders.stream().allMatch(id -> cluster.isActive(id, build));
-        for (int undos = 0; undos < 3; undos++) {
+        for (int looks = 0; looks < 8 && !done.getAsBoolean(); looks++) {
             cluster.await("the switch to " + build + " or a warning", () -> done.getAsBoolean() || awaited() != null);
             // A warning may pass by itself, as when a slower node supplies the base.
             load(Duration.ofSeconds(3), done);
             Build previous = awaited();
             if (previous == null) {
-                break;
+                continue;
             }
             assertTrue(faulty, () -> "a run without faults needs an undo:\n" + cluster.describe());
             count("undo that the status asked for");
