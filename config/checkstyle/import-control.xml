@@ -177,7 +177,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="client">
-      <allow pkg="io.muster.node.(env|peer|call|state|loop|client)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|divergence|state|loop|client)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="groups">

@@ -34,6 +34,14 @@ groups:
         annotations:
           summary: "Two builds may have applied {{ $labels.write }} of group {{ $labels.group }} differently on {{ $labels.instance }}. See MUSTER-0608."
 
+      - alert: MusterWriteReplayed
+        expr: muster_replayed_write > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has replayed {{ $labels.write }} of group {{ $labels.group }} with changed code. See MUSTER-0621."
+
       - alert: MusterUnknownOutcomes
         expr: increase(muster_outcome_unknown_total[5m]) > 0
         for: 10m

@@ -11,6 +11,8 @@ tests:
         values: 3x30
       - series: 'muster_forked_write{job="stock",instance="n1"}'
         values: 1x30
+      - series: 'muster_replayed_write{job="stock",instance="n1"}'
+        values: 1x30
       - series: 'muster_diverged{job="stock",instance="n1"}'
         values: 1x30
       - series: 'muster_outcome_unknown_total{job="stock",instance="n1"}'
@@ -43,6 +45,7 @@ tests:
           - {labels: '{alertname="MusterMemberUnreachable"}', value: 1}
           - {labels: '{alertname="MusterReplicasDiverged"}', value: 1}
           - {labels: '{alertname="MusterWriteForked"}', value: 1}
+          - {labels: '{alertname="MusterWriteReplayed"}', value: 1}
           - {labels: '{alertname="MusterUnknownOutcomes"}', value: 1}
           - {labels: '{alertname="MusterApplyLag"}', value: 1}
           - {labels: '{alertname="MusterSlowFsync"}', value: 1}

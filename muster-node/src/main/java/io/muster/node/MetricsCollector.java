@@ -91,6 +91,7 @@ final class MetricsCollector {
         DivergenceDetector detector = localGroup.state().detector();
         if (detector != null) {
             addWrites(values, "muster_forked_write", name, detector.forkedWrites());
+            addWrites(values, "muster_replayed_write", name, detector.replay().writes());
         }
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(

@@ -4,6 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.StatusView;
+import io.muster.node.divergence.BuildsFile;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
@@ -45,6 +46,7 @@ record NodeComponents(
         NodeMetadataWriter metadata,
         Runnable release,
         Releases releases,
+        BuildsFile builds,
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */

@@ -10,6 +10,7 @@ import io.muster.Requests;
 import io.muster.duty.Mailbox;
 import io.muster.duty.Worker;
 import io.muster.node.call.Request;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeThreads;
@@ -333,6 +334,7 @@ final class NodeRuntime implements RunningNode {
         if (all.isDone()) {
             if (health.failure() == null && threads.loop().ended().isDone()) {
                 parts.releases().saveAtStop(deadline);
+                recordStop(deadline);
             }
             parts.release().run();
         } else {
@@ -367,5 +369,17 @@ final class NodeRuntime implements RunningNode {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Records how far each group has applied, so that a start with changed code can check its replay. */
+    private void recordStop(long deadline) {
+        for (LocalGroup group : parts.table().staticGroups().values()) {
+            DivergenceDetector detector = group.state().detector();
+            if (detector != null) {
+                long left = deadline - parts.environment().nanoTime();
+                detector.replay().onStop(group.state().applied(), group.status().snapshot(), left);
+            }
+        }
+        parts.builds().save();
     }
 }

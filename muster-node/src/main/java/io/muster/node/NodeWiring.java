@@ -166,6 +166,7 @@ final class NodeWiring {
                 metadata,
                 storage.release(),
                 new Releases(localGroups, context, loop, storage, shared.requests, shared.host, health),
+                builds,
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));

@@ -65,6 +65,7 @@ class DeploymentFilesTest {
         names.remove("muster_tls_certificate_expiry_seconds");
         // These exist only after a write has changed.
         names.remove("muster_forked_write");
+        names.remove("muster_replayed_write");
         // This module cannot start the services, which add metrics of their own.
         try (Stream<Path> sources = Files.walk(Path.of("../muster-services/src/main/java"))) {
             names.removeAll(find(

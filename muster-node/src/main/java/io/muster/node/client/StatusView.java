@@ -5,6 +5,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.duty.Worker;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.env.TickClock;
@@ -204,12 +205,18 @@ public final class StatusView {
         String divergence = state.divergence();
         String warning = divergence == null ? node.warning() : divergence;
         String release = state instanceof ReleasedState released ? released.warning() : null;
-        if (release != null) {
-            warning = warning == null ? release : warning + "; " + release;
+        warning = joined(warning, release);
+        DivergenceDetector detector = state.detector();
+        if (detector != null) {
+            warning = joined(warning, detector.replay().warning());
         }
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
                 ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"
                 : warning;
+    }
+
+    private static @Nullable String joined(@Nullable String first, @Nullable String second) {
+        return first == null ? second : second == null ? first : first + "; " + second;
     }
 
     private long longestApplierStall(long now) {

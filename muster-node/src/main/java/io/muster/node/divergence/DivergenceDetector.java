@@ -48,6 +48,7 @@ public final class DivergenceDetector {
     private final StateDonor donor;
     private final long build;
     private final Rollout rollout;
+    private final ReplayCheck replay;
 
     private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
     // The peers that differed when they were compared last.
@@ -70,6 +71,7 @@ public final class DivergenceDetector {
         this.history = new CheckpointHistory(context, state);
         this.build = context.builds().build();
         this.rollout = new Rollout(context.builds(), self);
+        this.replay = new ReplayCheck(context, history);
         this.donor = new StateDonor(context, state);
     }
 
@@ -93,6 +95,11 @@ public final class DivergenceDetector {
         return quarantined || (difference != null && repairs() && rollout.contradicts(context.leader()));
     }
 
+    /** Returns the check of commands that are replayed by changed code. */
+    public ReplayCheck replay() {
+        return replay;
+    }
+
     private boolean repairs() {
         return context.config().divergence() == MusterConfig.Divergence.REPAIR;
     }
@@ -104,6 +111,7 @@ public final class DivergenceDetector {
     public void onApplied(Entry entry, Applied outcome, ReplicatedState applied) {
         term = entry.term();
         logMillis = applied.logMillis();
+        replay.onApplied(entry.index(), applied.lastCommand(), applied.historyHash());
         if (repair != null) {
             repair.onApplied(entry);
         } else if (state.isComparable()) {
@@ -131,6 +139,7 @@ public final class DivergenceDetector {
         history.restart(logMillis);
         differingPeers.clear();
         rollout.forgetStates();
+        replay.onRestored();
         repair = null;
         quarantined = false;
         difference = null;

@@ -51,6 +51,7 @@ class MetricsCatalogRealTimeTest {
     private static final Set<String> NOT_PROVOKED = Set.of(
             "muster_tls_certificate_expiry_seconds",
             "muster_forked_write",
+            "muster_replayed_write",
             "muster_placement_moves_total",
             "muster_replicas_dropped_total",
             "muster_topic_subscribers_cut_total",
