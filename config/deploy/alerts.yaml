@@ -42,6 +42,30 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has replayed {{ $labels.write }} of group {{ $labels.group }} with changed code. See MUSTER-0621."
 
+      - alert: MusterReleaseWaiting
+        expr: max by (job, group) (muster_release_waiting) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The rollout of group {{ $labels.group }} waits for an operator. Run 'muster release status'."
+
+      - alert: MusterSwitchPending
+        expr: max by (job, group) (muster_release_switch_pending) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} does not complete its switch to a new release. Run 'muster release status'."
+
+      - alert: MusterReleaseNotInForce
+        expr: min by (job, group) (muster_release_in_force) < 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} has no active release, so its writes must not change. See MUSTER-0613 in the log."
+
       - alert: MusterUnknownOutcomes
         expr: increase(muster_outcome_unknown_total[5m]) > 0
         for: 10m

@@ -37,6 +37,12 @@ tests:
         values: 86400x30
       - series: 'muster_tls_reload_failing{job="stock",instance="n1"}'
         values: 1x30
+      - series: 'muster_release_waiting{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_release_switch_pending{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_release_in_force{job="stock",instance="n1"}'
+        values: 0x30
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -46,6 +52,9 @@ tests:
           - {labels: '{alertname="MusterReplicasDiverged"}', value: 1}
           - {labels: '{alertname="MusterWriteForked"}', value: 1}
           - {labels: '{alertname="MusterWriteReplayed"}', value: 1}
+          - {labels: '{alertname="MusterReleaseWaiting"}', value: 1}
+          - {labels: '{alertname="MusterSwitchPending"}', value: 1}
+          - {labels: '{alertname="MusterReleaseNotInForce"}', value: 1}
           - {labels: '{alertname="MusterUnknownOutcomes"}', value: 1}
           - {labels: '{alertname="MusterApplyLag"}', value: 1}
           - {labels: '{alertname="MusterSlowFsync"}', value: 1}
@@ -76,6 +85,12 @@ tests:
         values: 2592000x30
       - series: 'muster_tls_reload_failing{job="stock",instance="n1"}'
         values: 0x30
+      - series: 'muster_release_waiting{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_release_switch_pending{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_release_in_force{job="stock",instance="n1"}'
+        values: 1x30
     promql_expr_test:
       - expr: ALERTS
         eval_time: 20m

@@ -6,6 +6,7 @@ import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;
+import io.muster.service.management.ManagementException;
 import io.muster.service.management.NodeInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,12 +47,25 @@ class ClusterVerbs extends OfflineVerbs {
                     "commit=commitIndex",
                     "applied=appliedIndex",
                     "snapshot=snapshotIndex");
+            releases().forEach(status -> output.line(ReleaseVerbs.summary(status)));
             node.groups().stream()
                     .flatMap(group -> Stream.ofNullable(group.warning()))
                     .distinct()
                     .forEach(output::note);
         });
         return node.reason().isEmpty() ? 0 : MusterCli.UNHEALTHY;
+    }
+
+    private List<Administration.ReleaseStatus> releases() {
+        try {
+            return client().releaseOperations().status();
+        } catch (ManagementException e) {
+            // An older version of Muster lacks the route.
+            if (e.status() == 404) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     @Command(name = "transfer", description = "Moves the leadership of a group.")

@@ -64,6 +64,7 @@ public final class MusterCli extends ClusterVerbs {
         CommandLine line = new CommandLine(cli);
         line.addSubcommand(new MemberVerbs(cli))
                 .addSubcommand(new PlacementVerbs(cli))
+                .addSubcommand(new ReleaseVerbs(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new JobVerbs(cli))

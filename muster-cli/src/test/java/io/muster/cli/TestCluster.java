@@ -2,6 +2,7 @@ package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.StateMachine;
 import io.muster.service.internal.json.Json;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
@@ -23,6 +24,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes in this JVM, and the command line and HTTP to reach them. */
 final class TestCluster implements AutoCloseable {
@@ -75,12 +78,28 @@ final class TestCluster implements AutoCloseable {
     }
 
     TestNode start(String id, String... keysAndValues) {
+        return start(id, null, List.of(keysAndValues));
+    }
+
+    /** Stops a node if it runs, and starts it with muster.release and a build of the default group. */
+    void deploy(String id, StateMachine<TestNode.Add, Long> build, String... keysAndValues) {
+        if (nodes.containsKey(id)) {
+            stop(id);
+        }
+        start(
+                id,
+                build,
+                Stream.concat(Stream.of("muster.release", "auto"), Stream.of(keysAndValues))
+                        .toList());
+    }
+
+    private TestNode start(String id, @Nullable StateMachine<TestNode.Add, Long> machine, List<String> keysAndValues) {
         Map<String, String> properties = properties(id);
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            properties.put(keysAndValues[i], keysAndValues[i + 1]);
+        for (int i = 0; i < keysAndValues.size(); i += 2) {
+            properties.put(keysAndValues.get(i), keysAndValues.get(i + 1));
         }
         try {
-            nodes.put(id, new TestNode(port(id + "-http"), properties));
+            nodes.put(id, new TestNode(port(id + "-http"), properties, machine));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A node with all services behind the JDK's HTTP server. The header Test-Role stands for a container's sign-in. */
 final class TestNode implements AutoCloseable {
@@ -94,6 +95,11 @@ final class TestNode implements AutoCloseable {
     final Sum sum = new Sum();
 
     TestNode(int httpPort, Map<String, String> own) throws IOException {
+        this(httpPort, own, null);
+    }
+
+    /** Starts a node whose default group has another state machine, unless that is null. */
+    TestNode(int httpPort, Map<String, String> own, @Nullable StateMachine<Add, Long> machine) throws IOException {
         Map<String, String> all = new TreeMap<>(Map.of(
                 "muster.preset", "testing",
                 "muster.election-timeout", "1s",
@@ -105,7 +111,7 @@ final class TestNode implements AutoCloseable {
                 "muster.management.admin-token", "old-0123456789abcdef0123456789abcdef, " + ADMIN,
                 "muster.management.monitor-token", MONITOR));
         all.putAll(own);
-        MusterNode.Builder builder = MusterNode.builder().group("default", sum);
+        MusterNode.Builder builder = MusterNode.builder().group("default", machine == null ? sum : machine);
         all.forEach(builder::property);
         services = Services.start(builder, Service.LOCKS, Service.ENTITIES, Service.WORKFLOWS);
         ManagementApi api = new ManagementApi(

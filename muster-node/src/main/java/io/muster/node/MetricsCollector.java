@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.Administration.ReleaseStatus;
 import io.muster.log.LogStats;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.groups.LocalGroup;
@@ -96,6 +97,17 @@ final class MetricsCollector {
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(
                 "muster_commands_deduplicated_total" + label, localGroup.state().duplicates());
+        parts.releases().status(name).ifPresent(release -> add(values, label, release));
+    }
+
+    private void add(Map<String, Long> values, String label, ReleaseStatus release) {
+        String self = parts.config().node().id();
+        boolean standby = release.nodes().stream().anyMatch(node -> node.id().equals(self) && node.standby());
+        values.put("muster_release_in_force" + label, release.active() == null ? 0L : 1L);
+        values.put("muster_release_standby" + label, standby ? 1L : 0L);
+        values.put("muster_release_switch_pending" + label, release.next() == null ? 0L : 1L);
+        // Before the first release, the warning only says why it has not opened.
+        values.put("muster_release_waiting" + label, release.active() != null && release.warning() != null ? 1L : 0L);
     }
 
     private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector failureDetector) {

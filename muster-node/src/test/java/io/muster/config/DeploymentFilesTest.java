@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.StateMachine;
 import io.muster.spi.ConfigKey;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares the files in {@code config/deploy} with the keys and metrics that Muster has. */
 class DeploymentFilesTest {
     private static final Path FILES = Path.of("../config/deploy");
+
+    /** A state machine that muster.release covers. */
+    public static final class Versioned implements StateMachine<String, String> {
+        @Override
+        public String apply(String command, ApplyContext context) {
+            return command;
+        }
+
+        @Override
+        public String codeVersion() {
+            return "1";
+        }
+    }
 
     private static Set<String> find(String regex, Path... files) throws IOException {
         Set<String> found = new TreeSet<>();
@@ -76,6 +91,8 @@ class DeploymentFilesTest {
                 .nodeId("n1")
                 .port(0)
                 .memory()
+                .group("default", new Versioned())
+                .property("muster.release", "auto")
                 .property("muster.auth.secret", "a secret for the deployment test only")
                 .start()) {
             for (String metric : node.metrics().keySet()) {

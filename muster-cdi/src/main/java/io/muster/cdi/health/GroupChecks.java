@@ -39,7 +39,7 @@ public final class GroupChecks {
                                 .createInstance()
                                 .select(Cluster.class)
                                 .get();
-                        return new GroupReadiness("muster-" + group, () -> cluster.glance(group));
+                        return new GroupReadiness("muster-" + group, cluster, () -> cluster.glance(group));
                     });
         }
     }
@@ -70,7 +70,7 @@ public final class GroupChecks {
         public HealthCheck create(Instance<Object> lookup, Parameters parameters) {
             String group = parameters.get("group", String.class);
             Cluster cluster = lookup.select(Cluster.class).get();
-            return new GroupReadiness("muster-" + group, () -> cluster.glance(group));
+            return new GroupReadiness("muster-" + group, cluster, () -> cluster.glance(group));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
+import io.muster.cdi.Cluster;
 import io.muster.service.management.internal.Redaction;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * the others.
  *
  * @param name the name of the check
+ * @param cluster supplies the releases of the group
  * @param group supplies the local status of the group
  */
-record GroupReadiness(String name, Supplier<ClusterStatus> group) implements HealthCheck {
+record GroupReadiness(String name, Cluster cluster, Supplier<ClusterStatus> group) implements HealthCheck {
     @Override
     public HealthCheckResponse call() {
         return call(Optional::empty, Map.of());
@@ -31,6 +33,7 @@ record GroupReadiness(String name, Supplier<ClusterStatus> group) implements Hea
         try {
             ClusterStatus status = group.get();
             StatusData.add(response, status);
+            ReleaseData.add(response, cluster, status);
             return answer(
                     response, Optional.ofNullable(status.reason()).or(further).orElse(null));
         } catch (NotReadyException e) {

@@ -35,7 +35,7 @@ public class ReadinessCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        return new GroupReadiness("muster", cluster::glance)
+        return new GroupReadiness("muster", cluster, cluster::glance)
                 .call(
                         runtime::unready,
                         Map.of("stalled", runtime.stall(), "tasksNotRunning", runtime.tasksNotRunning()));

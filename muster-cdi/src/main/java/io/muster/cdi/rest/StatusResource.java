@@ -1,5 +1,6 @@
 package io.muster.cdi.rest;
 
+import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
@@ -16,6 +17,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,17 +45,18 @@ public class StatusResource {
      * Returns the status of a group.
      *
      * @param group the group name, or null for the default group
-     * @return a JSON object with the fields described in {@link ClusterStatus} and {@link Member}
+     * @return a JSON object with the fields described in {@link ClusterStatus} and {@link Member}, and under {@code
+     *     release} those of {@link Administration.ReleaseStatus} if the group has releases
      * @throws NotFoundException if this node has no such group
      */
     @GET
     @Produces(MediaType.APPLICATION_JSON)
     public String status(@QueryParam("group") @Nullable String group) {
         if (group == null) {
-            return json(cluster.status());
+            return json(cluster.status(), cluster.administration());
         }
         try {
-            return json(cluster.status(group));
+            return json(cluster.status(group), cluster.administration());
         } catch (IllegalArgumentException e) {
             throw new NotFoundException(
                     Response.status(Response.Status.NOT_FOUND)
@@ -64,7 +67,11 @@ public class StatusResource {
         }
     }
 
-    static String json(ClusterStatus status) {
+    private static String json(ClusterStatus status, Administration administration) {
+        return json(status, administration.release(status.group()));
+    }
+
+    static String json(ClusterStatus status, Optional<Administration.ReleaseStatus> release) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("nodeId", status.nodeId());
         json.put("role", status.role());
@@ -86,7 +93,27 @@ public class StatusResource {
         if (status.warning() != null) {
             json.put("warning", Redaction.withoutPaths(status.warning()));
         }
+        release.ifPresent(known -> json.put("release", fields(known)));
         return Json.write(json);
+    }
+
+    /** Leaves out the texts of problems, which the warning has without paths. */
+    private static Map<String, @Nullable Object> fields(Administration.ReleaseStatus release) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("active", release.active());
+        json.put("openedIndex", release.openedIndex());
+        json.put("next", release.next());
+        json.put("progress", release.progress());
+        json.put("nodes", release.nodes().stream().map(StatusResource::fields).toList());
+        return json;
+    }
+
+    private static Map<String, @Nullable Object> fields(Administration.ReleaseStatus.Node node) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("id", node.id());
+        json.put("release", node.release());
+        json.put("standby", node.standby());
+        return json;
     }
 
     private static Map<String, @Nullable Object> fields(Member member) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Administration;
+import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Member;
@@ -17,14 +18,17 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.service.ServiceRuntime;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
@@ -65,7 +69,21 @@ class ChecksTest {
 
         @Override
         public Administration administration() {
-            throw new UnsupportedOperationException("health changes nothing");
+            ReleaseStatus release = new ReleaseStatus(
+                    "default",
+                    "a1",
+                    4,
+                    "b2",
+                    "loading the state",
+                    null,
+                    List.of(
+                            new ReleaseStatus.Node("n1", "b2", true, null),
+                            new ReleaseStatus.Node("n2", "a1", false, null)));
+            return (Administration) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Administration.class}, (self, method, arguments) -> {
+                        assertEquals("release", method.getName(), "health changes nothing");
+                        return Optional.of(release);
+                    });
         }
 
         @Override
@@ -143,6 +161,16 @@ class ChecksTest {
         assertFalse(isUp(response));
         assertEquals("MUSTER-0102 no quorum", data(response, "reason"));
         assertEquals("MUSTER-0102", data(response, "code"));
+    }
+
+    @Test
+    void readinessShowsTheReleasesAndTheSwitch() {
+        HealthCheckResponse response = readiness(View.READY);
+        assertEquals(
+                List.of("b2", true, "a1", "b2", "loading the state"),
+                Stream.of("release", "standby", "activeRelease", "nextRelease", "switch")
+                        .map(key -> data(response, key))
+                        .toList());
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.muster.cdi.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +45,19 @@ class StatusResourceTest {
                         + "\"digest\":\"ffffffffffffffff\",\"group\":\"default\","
                         + "\"phase\":\"RUNNING\",\"lagMillis\":0,\"quorumContactMillis\":0,"
                         + "\"reason\":null}",
-                StatusResource.json(status));
+                StatusResource.json(status, Optional.empty()));
+
+        ReleaseStatus release = new ReleaseStatus(
+                "default",
+                "a1",
+                4,
+                "b2",
+                "loading the state",
+                null,
+                List.of(new ReleaseStatus.Node("n1", "b2", true, "/secret/path")));
+        assertEquals(
+                "\"release\":{\"active\":\"a1\",\"openedIndex\":4,\"next\":\"b2\",\"progress\":\"loading the state\","
+                        + "\"nodes\":[{\"id\":\"n1\",\"release\":\"b2\",\"standby\":true}]}}",
+                StatusResource.json(status, Optional.of(release)).replaceFirst(".*\"reason\":null,", ""));
     }
 }

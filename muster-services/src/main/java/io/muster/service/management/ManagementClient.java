@@ -339,6 +339,11 @@ public final class ManagementClient implements AutoCloseable {
         return new NodeOperations(endpoints);
     }
 
+    /** {@return the calls that show the application's releases, and end the wait of a switch} */
+    public ReleaseOperations releaseOperations() {
+        return new ReleaseOperations(endpoints);
+    }
+
     /** {@return the calls that list and enqueue jobs} */
     public JobOperations jobOperations() {
         return new JobOperations(endpoints);
@@ -455,9 +460,9 @@ public final class ManagementClient implements AutoCloseable {
     }
 
     /**
-     * Restarts all members, one at a time and the main group's leader last. For each, it checks that every group can
-     * spare the node, drains it, calls the action, and waits until a new process is ready. It stops at the first
-     * failure. The client needs the address of every member.
+     * Restarts all members, one at a time: unready ones first, and the main group's leader last. For each, it checks
+     * that every group can spare the node, drains it, calls the action, and waits until a new process is ready. It
+     * stops at the first failure. The client needs the address of every member.
      *
      * @param restart restarts the node with the given id, or throws
      * @param progress receives a line for each step

@@ -7,18 +7,24 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
-/** Restarts each member in turn, followers first, and stops at the first failure. */
+/** Restarts each member in turn, unready ones and then followers first, and stops at the first failure. */
 final class RollingRestart {
     private static final Duration PROBE = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** A failed trial or a waiting switch. The operator can end either while the restart waits. */
+    private static final Pattern NEEDS_OPERATOR = Pattern.compile("MUSTER-061[12] ");
 
     private final Endpoints endpoints;
     private final Consumer<String> progress;
@@ -31,11 +37,18 @@ final class RollingRestart {
 
     void run(Consumer<String> restart) throws InterruptedException {
         ClusterStatus main = endpoints.get(NodeInfo.class, "node").groups().getFirst();
-        endpoints.addresses().forEach(address -> probe(address)
-                .ifPresent(info -> addresses.put(info.nodeId(), address)));
+        Set<String> ready = new HashSet<>();
+        endpoints.addresses().forEach(address -> probe(address).ifPresent(info -> {
+            addresses.put(info.nodeId(), address);
+            if (info.reason().isEmpty()) {
+                ready.add(info.nodeId());
+            }
+        }));
+        // After a failed trial, the cluster can spare only the unready node, so the undo must begin there.
         List<String> order = main.members().stream()
                 .map(Member::id)
-                .sorted(Comparator.comparing(id -> id.equals(main.leaderId())))
+                .sorted(Comparator.<String, Boolean>comparing(ready::contains)
+                        .thenComparing(id -> id.equals(main.leaderId())))
                 .toList();
         for (String id : order) {
             if (!addresses.containsKey(id)) {
@@ -106,7 +119,13 @@ final class RollingRestart {
 
     private void await(Supplier<Optional<String>> obstacle) throws InterruptedException {
         long deadline = System.nanoTime() + endpoints.timeout().toNanos();
+        String reported = "";
         for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
+            if (!found.get().equals(reported)
+                    && NEEDS_OPERATOR.matcher(found.get()).find()) {
+                reported = found.get();
+                progress.accept(reported);
+            }
             if (System.nanoTime() - deadline > 0) {
                 throw stopped("after " + endpoints.timeout().toSeconds() + " s, " + found.get());
             }

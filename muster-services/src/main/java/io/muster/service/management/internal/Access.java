@@ -33,6 +33,7 @@ final class Access {
             "shards/weight",
             "placement/drain",
             "placement/resume",
+            "releases/switch",
             "snapshot",
             "log/compact");
 

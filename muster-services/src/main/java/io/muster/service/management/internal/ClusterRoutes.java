@@ -41,7 +41,8 @@ final class ClusterRoutes {
     }
 
     List<Route> routes() {
-        return Stream.of(clusterRoutes(), nodeRoutes(), placementRoutes())
+        PeerViews peers = new PeerViews(node);
+        return Stream.of(clusterRoutes(peers), nodeRoutes(), placementRoutes(), new ReleaseRoutes(node, peers).routes())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -68,8 +69,7 @@ final class ClusterRoutes {
                         in -> services.sharding().setDraining(in.text("node"), false)));
     }
 
-    private List<Route> clusterRoutes() {
-        PeerViews peers = new PeerViews(node);
+    private List<Route> clusterRoutes(PeerViews peers) {
         return List.of(
                 Route.get("node", "", "Describes this node and all its groups.", NodeInfo.class, this::info),
                 Route.list(

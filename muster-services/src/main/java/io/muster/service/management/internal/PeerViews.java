@@ -1,5 +1,6 @@
 package io.muster.service.management.internal;
 
+import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
@@ -19,15 +20,20 @@ import java.util.function.Function;
 final class PeerViews {
     private static final String STATUS = "muster.management.status";
     private static final String LOAD = "muster.management.load";
+    private static final String RELEASES = "muster.management.releases";
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final MusterNode node;
+
+    /** The answer of a member about its releases. */
+    public record Releases(List<Administration.ReleaseStatus> groups) {}
 
     /** Starts to answer the same questions. */
     PeerViews(MusterNode node) {
         this.node = node;
         serve(STATUS, node::glance);
         serve(LOAD, unused -> load(node));
+        serve(RELEASES, unused -> new Releases(ReleaseRoutes.local(node)));
     }
 
     private void serve(String topic, Function<String, Record> answer) {
@@ -71,6 +77,18 @@ final class PeerViews {
                 .toList();
         return replies.stream()
                 .flatMap(reply -> await(reply, NodeLoad.class).stream())
+                .toList();
+    }
+
+    /** Returns the releases of all groups, as each other member that answers in time sees them. */
+    List<Administration.ReleaseStatus> releases() {
+        List<CompletableFuture<byte[]>> replies = node.glance(node.groups().getFirst()).members().stream()
+                .filter(member -> !member.id().equals(node.id()))
+                .map(member -> ask(member.id(), RELEASES, ""))
+                .toList();
+        return replies.stream()
+                .flatMap(reply -> await(reply, Releases.class).stream())
+                .flatMap(answer -> answer.groups().stream())
                 .toList();
     }
 

@@ -103,13 +103,39 @@ function showPlacement({ enabled, settled, problem, nodes, shards }) {
   }));
 }
 
+function switchState({ active, next, progress, warning }) {
+  if (!active) return badge('not in force');
+  if (progress) return element('span', '', badge(warning ? 'waiting' : 'switching'), ` to ${next}, ${progress}`);
+  if (next) return element('span', '', badge(warning ? 'waiting' : 'pending'), ` to ${next}`);
+  return null;
+}
+
+function showReleases(groups) {
+  byId('releases').hidden = !groups.length;
+  const ids = [...new Set(groups.flatMap(group => group.nodes.map(node => node.id)))];
+  const release = id => ({ active, nodes }) => {
+    const node = nodes.find(each => each.id === id);
+    return node?.release && element('span', '', node.release + ' ',
+      node.problem ? badge('trial failed') : node.standby ? badge('standby') : active ? badge('active') : '');
+  };
+  show('release-list', table(groups, '', {
+    Group: group => group.group,
+    'Active release': group => group.active,
+    ...Object.fromEntries(ids.map(id => ['Node ' + id, release(id)])),
+    Switch: switchState,
+    '': ({ group, next, progress, warning }) => actions(next && !progress && warning?.startsWith('MUSTER-0612')
+      && ['Switch now', 'releases/switch', { group }, `Pause the writes of ${group}, and switch to ${next}?`]),
+  }), ...groups.filter(group => group.warning).map(group => element('p', 'warn', `${group.group}: ${group.warning}`)));
+}
+
 async function overview() {
-  const [members, shards, placement, events] = await Promise.all([
-    call('members'), call('shards'), call('placement'),
+  const [members, shards, placement, releases, events] = await Promise.all([
+    call('members'), call('shards'), call('placement'), call('releases'),
     call('events/recent', { after: state.events[0]?.id ?? '' })]);
   state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
   show('members', ...members.map(member => memberTile(member, state.node.groups[0])));
   charts();
+  showReleases(releases);
   showPlacement(placement);
   const shard = group => group.role === 'REMOTE' ? undefined : shards.find(each => each.name === group.group);
   show('groups', table(state.node.groups, '', {

@@ -1,12 +1,12 @@
 // What all views use. Values reach the page only as text nodes; the Content-Security-Policy forbids parsing markup.
 export const PAGE = 100;
 const TONES = {
-  accent: ['leader', 'running', 'change', 'backfilling'],
+  accent: ['leader', 'running', 'change', 'backfilling', 'switching'],
   good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
   warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
-    'draining', 'unavailable'],
+    'draining', 'unavailable', 'standby', 'not in force'],
   bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled',
-    'unattended', 'failing', 'undeclared', 'no code'],
+    'unattended', 'failing', 'undeclared', 'no code', 'trial failed'],
 };
 export const state = { node: null, samples: [], events: [], after: {}, schedule: null, draw: null };
 export const byId = id => document.getElementById(id);

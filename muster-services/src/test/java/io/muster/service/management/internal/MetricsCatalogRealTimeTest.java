@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.StateMachine;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.entity.Entities;
@@ -72,6 +74,19 @@ class MetricsCatalogRealTimeTest {
         @Override
         public String run(String text, WorkflowContext context) {
             return echo.echo(text);
+        }
+    }
+
+    /** A state machine that muster.release covers. */
+    public static final class Versioned implements StateMachine<String, String> {
+        @Override
+        public String apply(String command, ApplyContext context) {
+            return command;
+        }
+
+        @Override
+        public String codeVersion() {
+            return "1";
         }
     }
 
@@ -155,6 +170,8 @@ class MetricsCatalogRealTimeTest {
                 MusterNode.builder()
                         .preset(Preset.TESTING)
                         .nodeId(id)
+                        .group("default", new Versioned())
+                        .property("muster.release", "auto")
                         .port(port.number())
                         .dataDirectory(directory.resolve(id))
                         .electionTimeout(Duration.ofSeconds(1))

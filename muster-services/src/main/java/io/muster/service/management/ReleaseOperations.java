@@ -1,0 +1,145 @@
+package io.muster.service.management;
+
+import io.muster.Administration;
+import io.muster.ClusterStatus;
+import io.muster.Outcome;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows the releases of the application, and ends the wait of a switch, through the management API. Each call throws
+ * {@link ManagementException} if it fails. This class is thread-safe.
+ *
+ * <p>A group of null stands for the only group in which the call has something to do.
+ *
+ * @see ManagementClient#releaseOperations
+ */
+public final class ReleaseOperations {
+    private static final Duration PROBE = Duration.ofSeconds(3);
+
+    private final Endpoints endpoints;
+
+    /**
+     * The writes that a forced switch applies again with the code of the next release.
+     *
+     * @param group the name of the group
+     * @param node the node that applies them
+     * @param release the next release, which confirms the switch
+     * @param writes the writes after that node's snapshot, ordered by name
+     */
+    public record Replay(String group, String node, String release, List<Write> writes) {
+        /**
+         * The calls of one write.
+         *
+         * @param name the name of the write
+         * @param calls how many calls are applied again
+         */
+        public record Write(String name, long calls) {}
+
+        /** Creates an instance with an unmodifiable copy of {@code writes}. */
+        public Replay {
+            writes = List.copyOf(writes);
+        }
+    }
+
+    ReleaseOperations(Endpoints endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    /** {@return the status of each group that {@code muster.release} covers, ordered by name} */
+    public List<Administration.ReleaseStatus> status() {
+        return endpoints.list(Administration.ReleaseStatus.class, "releases");
+    }
+
+    /** Calls {@link Administration#switchRelease}. */
+    public void switchRelease(@Nullable String group) {
+        Administration.ReleaseStatus status = choose(group, each -> each.next() != null);
+        holder(status).post("releases/switch", "group", status.group());
+    }
+
+    /** Calls {@link Administration#acceptLoss}. */
+    public void acceptLoss(@Nullable String group) {
+        Administration.ReleaseStatus status =
+                choose(group, each -> each.nodes().stream().anyMatch(node -> node.problem() != null));
+        holder(status).post("releases/accept-loss", "group", status.group());
+    }
+
+    /**
+     * Calls {@link Administration#forceRelease} on a node of the next release, which must be at one of the addresses.
+     * Of several, the one with the latest snapshot is chosen, because it applies the fewest writes again.
+     *
+     * @param confirmation null only to list the writes; otherwise {@link Replay#release} of that list
+     */
+    public Replay force(@Nullable String group, @Nullable String confirmation) {
+        Administration.ReleaseStatus status = choose(group, each -> each.progress() != null);
+        String next = status.next();
+        Endpoints target = next == null
+                ? holder(status)
+                : find(status, "of the next release " + next, node -> next.equals(node.release()));
+        return target.post(Replay.class, "releases/force", "group", status.group(), "confirm", confirmation);
+    }
+
+    private Administration.ReleaseStatus choose(@Nullable String group, Predicate<Administration.ReleaseStatus> waits) {
+        List<Administration.ReleaseStatus> named = status().stream()
+                .filter(each -> group == null || each.group().equals(group))
+                .toList();
+        if (named.isEmpty()) {
+            throw refused("muster.release covers " + (group == null ? "no group" : "no group named '" + group + "'"));
+        }
+        List<Administration.ReleaseStatus> waiting =
+                named.stream().filter(waits).toList();
+        if (waiting.size() > 1) {
+            throw refused("several groups wait: name one of "
+                    + waiting.stream().map(Administration.ReleaseStatus::group).toList());
+        }
+        // If none waits, the node refuses the call and says why.
+        return (waiting.isEmpty() ? named : waiting).getFirst();
+    }
+
+    /** The first address may be that of a witness. */
+    private Endpoints holder(Administration.ReleaseStatus status) {
+        return find(status, "that keeps state", node -> true);
+    }
+
+    private Endpoints find(
+            Administration.ReleaseStatus status, String kind, Predicate<Administration.ReleaseStatus.Node> wanted) {
+        List<String> ids = status.nodes().stream()
+                .filter(wanted)
+                .map(Administration.ReleaseStatus.Node::id)
+                .toList();
+        URI best = null;
+        long latest = -1;
+        for (URI address : endpoints.addresses()) {
+            long index = snapshotIndex(address, status.group(), ids);
+            if (index > latest) {
+                best = address;
+                latest = index;
+            }
+        }
+        if (best == null) {
+            throw refused(
+                    "no node " + kind + " answers at " + endpoints.addresses() + ": give the address of one of " + ids);
+        }
+        return endpoints.only(best);
+    }
+
+    /** Returns -1 unless one of the nodes answers at the address. */
+    private long snapshotIndex(URI address, String group, List<String> ids) {
+        try {
+            return endpoints.only(address).within(PROBE).get(NodeInfo.class, "node").groups().stream()
+                    .filter(each -> each.group().equals(group) && ids.contains(each.nodeId()))
+                    .mapToLong(ClusterStatus::snapshotIndex)
+                    .findFirst()
+                    .orElse(-1);
+        } catch (ManagementException down) {
+            return -1;
+        }
+    }
+
+    private static ManagementException refused(String text) {
+        return new ManagementException(409, Outcome.DEFINITE, "MUSTER-0614 " + text);
+    }
+}

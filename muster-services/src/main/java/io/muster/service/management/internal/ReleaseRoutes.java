@@ -1,0 +1,106 @@
+package io.muster.service.management.internal;
+
+import io.muster.Administration;
+import io.muster.GroupException;
+import io.muster.MusterNode;
+import io.muster.service.management.ReleaseOperations.Replay;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The routes that show the releases of the application, and end the wait of a switch. */
+final class ReleaseRoutes {
+    private final MusterNode node;
+    private final PeerViews peers;
+
+    ReleaseRoutes(MusterNode node, PeerViews peers) {
+        this.node = node;
+        this.peers = peers;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.list(
+                        "releases",
+                        "",
+                        "Lists the groups that muster.release covers, with each member's release.",
+                        Administration.ReleaseStatus.class,
+                        in -> statuses()),
+                Route.change(
+                        "releases/switch",
+                        "group",
+                        "Lets a switch begin whose pause may outlast the write timeout.",
+                        in -> node.administration().switchRelease(ClusterRoutes.group(node, in), in.timeout())),
+                Route.change(
+                        "releases/accept-loss",
+                        "group",
+                        "Lets a release discard the stored values that it has no place for.",
+                        in -> node.administration().acceptLoss(ClusterRoutes.group(node, in), in.timeout())),
+                Route.post(
+                        "releases/force",
+                        "group confirm",
+                        "Lists the writes that this node would apply again with its own code; applies them if confirm"
+                                + " names the next release.",
+                        Replay.class,
+                        this::force));
+    }
+
+    /** Returns what one node knows. */
+    static List<Administration.ReleaseStatus> local(MusterNode node) {
+        List<Administration.ReleaseStatus> statuses = new ArrayList<>();
+        for (String group : node.groups()) {
+            try {
+                node.administration().release(group).ifPresent(statuses::add);
+            } catch (IllegalArgumentException | GroupException e) {
+                // The group was deleted meanwhile.
+            }
+        }
+        return statuses;
+    }
+
+    /** Only a new node knows that its switch waits for approval, and a witness knows nothing, so all are asked. */
+    private List<Administration.ReleaseStatus> statuses() {
+        List<Administration.ReleaseStatus> own = local(node);
+        if (own.isEmpty() && !node.config().membership().witness()) {
+            return own;
+        }
+        Map<String, Administration.ReleaseStatus> byGroup = new TreeMap<>();
+        own.forEach(status -> byGroup.put(status.group(), status));
+        peers.releases()
+                .forEach(status -> byGroup.merge(
+                        status.group(),
+                        status,
+                        (known, other) -> known.warning() == null
+                                        && other.warning() != null
+                                        && other.openedIndex() >= known.openedIndex()
+                                ? other
+                                : known));
+        return List.copyOf(byGroup.values());
+    }
+
+    private Replay force(Arguments in) {
+        String group = ClusterRoutes.group(node, in);
+        // First, because it refuses with the reason if no switch waits, or if this is the wrong node.
+        Map<String, Long> writes = node.administration().forceRelease(group, true, in.timeout());
+        String next = node.administration()
+                .release(group)
+                .map(Administration.ReleaseStatus::next)
+                .orElseThrow(() -> new Rejection(409, "the switch has ended meanwhile"));
+        Optional<String> confirmed = in.optional("confirm");
+        if (confirmed.isPresent()) {
+            if (!confirmed.get().equals(next)) {
+                throw new Rejection(409, "the confirmation must be the next release, " + next);
+            }
+            writes = node.administration().forceRelease(group, false, in.timeout());
+        }
+        return new Replay(
+                group,
+                node.id(),
+                next,
+                writes.entrySet().stream()
+                        .map(each -> new Replay.Write(each.getKey(), each.getValue()))
+                        .toList());
+    }
+}
