@@ -130,6 +130,14 @@ groups:
         annotations:
           summary: "No node runs a {{ $labels.kind }}. See GET tasks of the management API, and deploy, repair or remove it."
 
+      - alert: MusterWorkAwaitsCode
+        expr: muster_work_awaiting_code > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has work that its build cannot run. See MUSTER-0970 in its log."
+
       - alert: MusterRelayStalled
         expr: muster_relays_stalled > 0
         for: 2m

@@ -158,4 +158,11 @@ public final class ArgumentsCodec {
                     where + ": " + arguments.length + " arguments for " + parameters.size() + " parameters");
         }
     }
+
+    /** Returns the outlines of the classes that the arguments can contain. */
+    public List<TypeOutline> outlines() {
+        return parameters.stream()
+                .flatMap(parameter -> parameter.outlines().stream())
+                .toList();
+    }
 }

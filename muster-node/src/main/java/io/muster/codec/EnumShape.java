@@ -2,6 +2,7 @@ package io.muster.codec;
 
 import java.lang.reflect.Field;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,5 +68,9 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
     @Override
     public boolean immutable(Set<Shape<?>> seen) {
         return true;
+    }
+
+    List<String> names() {
+        return List.copyOf(byName.keySet());
     }
 }

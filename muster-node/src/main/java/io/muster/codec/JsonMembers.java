@@ -13,7 +13,9 @@ import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,10 @@ final class JsonMembers {
     private final Set<String> sensitive = new HashSet<>();
     private final Set<String> sets = new HashSet<>();
     private final Set<String> others = new HashSet<>();
+    private final Set<String> plainNames = new TreeSet<>();
+    private final Set<String> dropped = new HashSet<>();
     private final boolean isSet;
+    private Class<?> owner = Object.class;
     private boolean usesJsonb;
 
     JsonMembers(Type type) {
@@ -78,6 +83,8 @@ final class JsonMembers {
     }
 
     private void visitClass(Class<?> type) {
+        owner = owner == Object.class ? type : owner;
+        RemovedMembers.droppedBy(type).forEach(name -> dropped.add(plain(name)));
         Stream.<AnnotatedElement[]>of(
                         new AnnotatedElement[] {type},
                         type.getDeclaredFields(),
@@ -89,6 +96,7 @@ final class JsonMembers {
         for (Field field : type.getDeclaredFields()) {
             if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
                 for (String name : names(field)) {
+                    plainNames.add(plain(name));
                     (isUnordered(field.getType()) ? sets : others).add(Masks.hash(name));
                     if (field.isAnnotationPresent(Sensitive.class)) {
                         sensitive.add(Masks.ofMember(type.getSimpleName(), name, List.of()));
@@ -149,5 +157,27 @@ final class JsonMembers {
         } catch (ReflectiveOperationException absent) {
             return null;
         }
+    }
+
+    /** Returns the first class of the application that the type contains. */
+    Class<?> owner() {
+        return owner;
+    }
+
+    List<String> plainNames() {
+        return List.copyOf(plainNames);
+    }
+
+    /** Reports to {@link Losses} a property that the library has ignored, unless a class has dropped it. */
+    void reportIgnored(String property) {
+        String name = plain(property);
+        if (!dropped.contains(name)) {
+            Losses.add(owner.getSimpleName() + "." + name);
+        }
+    }
+
+    /** Returns a name in the form that all naming strategies of the JSON libraries agree on. */
+    private static String plain(String name) {
+        return name.replaceAll("[-_. \\p{Cntrl}]", "").toLowerCase(Locale.ROOT);
     }
 }

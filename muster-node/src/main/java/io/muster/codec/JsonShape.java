@@ -77,7 +77,38 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
 
     @Override
     public Object read(Unpacker in) {
-        return value(JsonLikeShape.readsNull(in) ? null : JsonLikeShape.INSTANCE.read(in));
+        Object stored = JsonLikeShape.readsNull(in) ? null : JsonLikeShape.INSTANCE.read(in);
+        Object value = value(stored);
+        Losses losses = Losses.current();
+        if (losses != null && losses.inspectsJson()) {
+            reportIgnored(canonical(stored, members.isSet(), false), canonical(tree(value), members.isSet(), false));
+        }
+        return value;
+    }
+
+    /** Reports the non-empty properties of a stored tree that the tree of its decoded value lacks. */
+    private void reportIgnored(@Nullable Object stored, @Nullable Object kept) {
+        if (stored instanceof Map<?, ?> before && kept instanceof Map<?, ?> after) {
+            before.forEach((name, value) -> {
+                if (after.containsKey(name)) {
+                    reportIgnored(value, after.get(name));
+                } else if (!isEmpty(value)) {
+                    members.reportIgnored(String.valueOf(name));
+                }
+            });
+        } else if (stored instanceof List<?> before && kept instanceof List<?> after) {
+            for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
+                reportIgnored(before.get(i), after.get(i));
+            }
+        }
+    }
+
+    private static boolean isEmpty(@Nullable Object tree) {
+        return switch (tree) {
+            case null -> true;
+            case Number number -> number.doubleValue() == 0;
+            default -> List.of(false, "", List.of(), Map.of()).contains(tree);
+        };
     }
 
     @Override

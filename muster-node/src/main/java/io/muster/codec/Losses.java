@@ -30,6 +30,7 @@ public final class Losses implements AutoCloseable {
 
     private final @Nullable Losses outer = CURRENT.get();
     private final boolean acceptsRenames;
+    private boolean inspectsJson;
     private final TreeSet<String> names = new TreeSet<>();
 
     private Losses(boolean acceptsRenames) {
@@ -47,6 +48,20 @@ public final class Losses implements AutoCloseable {
      */
     public static Losses tolerate() {
         return open(new Losses(true));
+    }
+
+    /**
+     * Like {@link #record}, and also records the properties that a JSON library ignores. That costs a second conversion
+     * of each value that is stored as JSON. A property is named as in {@link TypeOutline}.
+     */
+    public static Losses recordAlsoInJson() {
+        Losses losses = record();
+        losses.inspectsJson = true;
+        return losses;
+    }
+
+    boolean inspectsJson() {
+        return inspectsJson;
     }
 
     private static Losses open(Losses losses) {

@@ -121,4 +121,8 @@ final class ObjectShape implements Shape<Object> {
         checkClass(type, value);
         return members.digest(value, depth);
     }
+
+    Class<?> type() {
+        return type;
+    }
 }

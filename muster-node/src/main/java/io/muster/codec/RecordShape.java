@@ -95,4 +95,8 @@ final class RecordShape implements Shape<Object> {
     public boolean immutable(Set<Shape<?>> seen) {
         return !mutable && (!seen.add(this) || members.immutable(seen));
     }
+
+    Class<?> type() {
+        return type;
+    }
 }

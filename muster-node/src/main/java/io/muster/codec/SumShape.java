@@ -7,6 +7,7 @@ import java.util.Set;
 
 /** Encodes a sealed type as {@code [simple name of the permitted class, body]}. The names are fixed at deployment. */
 final class SumShape implements Shape<Object> {
+    private final Class<?> type;
     private final String name;
     private final Map<Class<?>, Variant> byClass = new HashMap<>();
     private final Map<String, Variant> byName = new HashMap<>();
@@ -21,6 +22,7 @@ final class SumShape implements Shape<Object> {
      * steps let a recursive subclass refer to this codec.
      */
     SumShape(Class<?> type) {
+        this.type = type;
         name = type.getSimpleName();
     }
 
@@ -94,5 +96,9 @@ final class SumShape implements Shape<Object> {
     public boolean immutable(Set<Shape<?>> seen) {
         return !seen.add(this)
                 || byClass.values().stream().allMatch(v -> v.shape().immutable(seen));
+    }
+
+    Class<?> type() {
+        return type;
     }
 }

@@ -198,6 +198,11 @@ public final class TypeCodec<T> {
         return read(in);
     }
 
+    /** Returns the outlines of the classes that a value can contain. */
+    public List<TypeOutline> outlines() {
+        return TypeOutline.of(shape);
+    }
+
     Shape<T> shape() {
         return shape;
     }

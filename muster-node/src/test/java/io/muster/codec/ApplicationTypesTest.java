@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.Dropped;
 import io.muster.MusterConfig;
 import io.muster.Sensitive;
 import io.muster.StoredAsJson;
@@ -218,5 +219,23 @@ class ApplicationTypesTest {
                 .getMessage());
         assertEquals(3, message.lines().count(), message);
         assertTrue(message.contains("types.md"), message);
+    }
+
+    @StoredAsJson
+    public record Contact(@JsonbProperty("full_name") String name, String homeTown, String fax, int age) {}
+
+    @StoredAsJson
+    @Dropped("fax")
+    public record Name(@JsonbProperty("full_name") String name) {}
+
+    @Test
+    void aPropertyThatTheJsonLibraryIgnoresIsALossUnlessItIsEmptyOrDropped() {
+        TypeCodec<Contact> wide = codecs.of(Contact.class, "test");
+        byte[] bytes = wide.encode(new Contact("ann", "Oslo", "1", 0));
+        try (Losses losses = Losses.recordAlsoInJson()) {
+            assertEquals(new Name("ann"), codecs.of(Name.class, "test").decode(bytes));
+            assertEquals(List.of("Name.hometown"), losses.names());
+        }
+        assertTrue(wide.outlines().getFirst().members().contains("hometown"));
     }
 }

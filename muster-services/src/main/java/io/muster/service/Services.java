@@ -110,7 +110,7 @@ public final class Services implements AutoCloseable {
 
     private ServiceModule create(Service service) {
         return switch (service) {
-            case COLLECTIONS -> new DataModule();
+            case COLLECTIONS -> new DataModule(stalls.waiting());
             case LOCKS -> new TaskModule(contexts);
             case TOPICS ->
                 new TopicModule(
@@ -299,7 +299,10 @@ public final class Services implements AutoCloseable {
         return module(Service.WORKFLOWS, WorkflowModule.class).catalog();
     }
 
-    /** {@return a message for each relay on this node that has undelivered messages and makes no progress} */
+    /**
+     * {@return a message for each relay on this node that has undelivered messages and makes no progress} The list also
+     * names up to 100 executions, entities and consumers that wait because this node's build cannot run them.
+     */
     public List<String> stalls() {
         return stalls.reported();
     }
@@ -476,6 +479,7 @@ public final class Services implements AutoCloseable {
             drain();
             if (!config.membership().witness()) {
                 shardsAnd(List.copyOf(modules.values()).reversed()).forEach(ServiceModule::stop);
+                stalls.waiting().stop();
             }
         } finally {
             if (ownsNode) {

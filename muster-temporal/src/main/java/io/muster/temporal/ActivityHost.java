@@ -3,6 +3,7 @@ package io.muster.temporal;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.internal.ActivitySlots;
 import io.muster.service.workflow.internal.ActivityType;
@@ -72,6 +73,11 @@ final class ActivityHost implements DynamicActivity {
             throw ApplicationFailure.newFailure("a node that has the activity '" + name + "'", STALLED);
         }
         Stored.Call call = Stored.decode(Stored.Call.class, arguments.get(0, byte[].class));
+        try {
+            type.requireWhole(catalog.waiting().builds(), call.arguments());
+        } catch (Unreadable newer) {
+            throw ApplicationFailure.newFailure(newer.lacking() + ", for activity '" + name + "'", STALLED);
+        }
         String row = SQL_PREFIX + call.stepKey() + "#" + call.attempt() + "/"
                 + context.getInfo().getWorkflowId();
         RunningAttempt attempt =

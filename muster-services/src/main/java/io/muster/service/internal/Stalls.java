@@ -2,8 +2,10 @@ package io.muster.service.internal;
 
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.service.internal.builds.WaitingWork;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +24,7 @@ public final class Stalls {
     private static final int REASON_MAX = 300;
 
     private final Map<String, Stall> stalls = new TreeMap<>();
+    private final WaitingWork waiting = new WaitingWork();
     private volatile @Nullable Host host;
 
     private record Stall(String reason, boolean reported, long nextLog) {}
@@ -29,7 +32,13 @@ public final class Stalls {
     /** Sets the node's clock, and registers the metric. */
     public void start(MusterNode node) {
         host = node.host();
-        node.telemetry().gauge("muster_relays_stalled", () -> reported().size());
+        node.telemetry().gauge("muster_relays_stalled", () -> stalledRelays().size());
+        waiting.start(node);
+    }
+
+    /** Returns the work that makes no progress because this node's build cannot run it. */
+    public WaitingWork waiting() {
+        return waiting;
     }
 
     /**
@@ -57,8 +66,14 @@ public final class Stalls {
         stalls.remove(relay);
     }
 
-    /** Returns a message for each relay that is stalled now. */
-    public synchronized List<String> reported() {
+    /** Returns a message for each relay that is stalled now, and for the work that waits for other code. */
+    public List<String> reported() {
+        List<String> all = new ArrayList<>(stalledRelays());
+        all.addAll(waiting.reported());
+        return List.copyOf(all);
+    }
+
+    private synchronized List<String> stalledRelays() {
         return stalls.entrySet().stream()
                 .filter(stall -> stall.getValue().reported())
                 .map(stall -> describe(stall.getKey(), stall.getValue().reason()))

@@ -14,6 +14,7 @@ import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
+import io.muster.service.internal.builds.WaitingWork;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -41,10 +42,20 @@ public final class CollectionTypes {
             Map.entry(ClusterBarrier.class, "barrier"));
 
     private final Codecs codecs = new Codecs();
+    private final WaitingWork waiting;
     private final Map<List<Type>, Shape> shapes = new ConcurrentHashMap<>();
 
     /** The stored type of a collection, and the function that makes a view of one. */
     record Shape(String type, Function<DataAccess, ReplicatedObject<?>> view) {}
+
+    /** Creates an instance that only checks types. */
+    public CollectionTypes() {
+        this(new WaitingWork());
+    }
+
+    CollectionTypes(WaitingWork waiting) {
+        this.waiting = waiting;
+    }
 
     /** Returns whether a class is one of the collection interfaces. */
     public static boolean isCollection(Class<?> type) {
@@ -75,7 +86,7 @@ public final class CollectionTypes {
         }
         String name = Objects.requireNonNull(KINDS.get(kind));
         if (arguments.length == 0) {
-            Element<Long> numbers = new Element<>(codecs, Long.class, "value");
+            Element<Long> numbers = new Element<>(codecs, waiting, Long.class, "value");
             return new Shape(name, access -> switch (name) {
                 case "ids" -> new IdView(access);
                 case "latch" -> new LatchView(access);
@@ -94,9 +105,9 @@ public final class CollectionTypes {
                 throw new IllegalArgumentException("a multimap compares its values as keys, and " + e.getMessage(), e);
             }
         }
-        Element<Object> first = new Element<>(codecs, arguments[0], keyed ? "key" : "value");
-        Element<Object> last = new Element<>(codecs, arguments[arguments.length - 1], "value");
-        Element<Boolean> flags = new Element<>(codecs, Boolean.class, "value");
+        Element<Object> first = new Element<>(codecs, waiting, arguments[0], keyed ? "key" : "value");
+        Element<Object> last = new Element<>(codecs, waiting, arguments[arguments.length - 1], "value");
+        Element<Boolean> flags = new Element<>(codecs, waiting, Boolean.class, "value");
 
         return new Shape(
                 name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",

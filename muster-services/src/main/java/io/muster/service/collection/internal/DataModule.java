@@ -21,6 +21,7 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
@@ -37,7 +38,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     private final DataState state = new DataState();
     private final ServiceState<DataCommand, DataReply> handler =
             new ServiceState<>("collections", DataCommand.class, DataReply.class, state);
-    private final CollectionTypes types = new CollectionTypes();
+    private final CollectionTypes types;
     private final Function<MusterNode, Map<String, List<String>>> ownClaims;
     private volatile @Nullable Running running;
 
@@ -52,12 +53,13 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
             ClaimGuard guard) {}
 
     /** Creates the module of one node. */
-    public DataModule() {
-        this(node -> node.claims(node.id()));
+    public DataModule(WaitingWork waiting) {
+        this(waiting, node -> node.claims(node.id()));
     }
 
     /** For simulated nodes, which have no tickets. */
-    DataModule(Function<MusterNode, Map<String, List<String>>> ownClaims) {
+    DataModule(WaitingWork waiting, Function<MusterNode, Map<String, List<String>>> ownClaims) {
+        this.types = new CollectionTypes(waiting);
         this.ownClaims = ownClaims;
     }
 

@@ -2,18 +2,25 @@ package io.muster.service.collection.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
+import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.TypeOutline;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.internal.builds.WaitingWork;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +45,23 @@ final class Element<T> {
     private final TypeCodec<T> codec;
     private final Class<?> raw;
     private final String name;
+    private final WaitingWork waiting;
+    private final Builds builds;
+    private final boolean mayChange;
 
-    Element(Codecs codecs, Type type, String role) {
+    /** Whether this node has returned a value without one of its parts. */
+    private volatile boolean readPartly;
+
+    Element(Codecs codecs, WaitingWork waiting, Type type, String role) {
+        this.waiting = waiting;
+        this.builds = waiting.builds();
         Type boxed = UserValues.boxed(type);
         this.name = TypeNames.of(boxed);
         this.codec = UserValues.codec(codecs, boxed, "its " + role);
         this.raw = rawOf(boxed);
+        List<TypeOutline> outlines = codec.outlines();
+        this.mayChange = !outlines.isEmpty();
+        builds.define(outlines);
     }
 
     static Class<?> rawOf(Type type) {
@@ -85,8 +103,52 @@ final class Element<T> {
                 : null;
     }
 
+    /** Throws {@link Unreadable} if a value has a part that only a newer build can read. */
+    void requireWhole(@Nullable Bytes bytes) {
+        if (bytes != null && mayChange) {
+            try {
+                var unused = builds.<@Nullable T>read(() -> codec.decode(bytes.array()));
+            } catch (MalformedValueException notNewer) {
+                // The caller reports this if it decodes the value.
+            }
+        }
+    }
+
+    /** Returns whether only a newer build can read a value whole, and then reports it as waiting work. */
+    boolean awaitsNewerBuild(String what, Bytes bytes) {
+        try {
+            requireWhole(bytes);
+            return false;
+        } catch (Unreadable newer) {
+            waiting.report(what, what, newer.need(), newer.lacking());
+            return true;
+        }
+    }
+
+    /** Returns whether a newer build may have stored values that this node cannot read whole. */
+    boolean outdated() {
+        return mayChange && builds.outdated();
+    }
+
+    /** Refuses to overwrite a newer build's value, because the caller may be writing back the part that it has read. */
+    void beforeOverwrite(Supplier<@Nullable Bytes> present) {
+        if (readPartly && outdated()) {
+            requireWhole(present.get());
+        }
+    }
+
+    /** Decodes a value for a caller that only looks at it. A member that this build lacks is left out. */
     T decode(Bytes bytes) {
         try {
+            if (mayChange && !readPartly) {
+                try (Losses losses = Losses.recordAlsoInJson()) {
+                    T value = Objects.requireNonNull(codec.decode(bytes.array()));
+                    if (losses.names().isEmpty()) {
+                        return value;
+                    }
+                    readPartly = true;
+                }
+            }
             return Objects.requireNonNull(codec.decode(bytes.array()));
         } catch (MalformedValueException e) {
             throw new ServiceException(

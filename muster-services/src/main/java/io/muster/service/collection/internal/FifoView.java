@@ -58,9 +58,28 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
                 || access.at(fresh ? Consistency.LINEARIZABLE : Consistency.LOCAL)
                         .read(this::head)
                         .isPresent();
-        return available && access.write(take) instanceof DataReply.Delivered delivered
-                ? Optional.of(new Taken<>(access, values, delivered))
-                : Optional.empty();
+        if (!available
+                || (values.outdated()
+                        && access.at(Consistency.LINEARIZABLE)
+                                .read(this::head)
+                                .filter(this::newer)
+                                .isPresent())) {
+            return Optional.empty();
+        }
+        if (!(access.write(take) instanceof DataReply.Delivered delivered)) {
+            return Optional.empty();
+        }
+        Delivery<E> taken = new Taken<>(access, values, delivered);
+        if (newer(delivered.value())) {
+            var unused = taken.release();
+            return Optional.empty();
+        }
+        return Optional.of(taken);
+    }
+
+    /** Returns whether an element must wait for a consumer with a newer build. */
+    private boolean newer(Bytes element) {
+        return values.awaitsNewerBuild("the first element of queue '" + name() + "'", element);
     }
 
     private Optional<Bytes> head() {
@@ -79,7 +98,8 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
             @Override
             public boolean affectedBy(DataTable.Changed change) {
-                return !change.removed();
+                // The removal of an element that this node cannot read may uncover one that it can.
+                return !change.removed() || values.outdated();
             }
 
             @Override

@@ -125,6 +125,8 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public E set(int index, E element) {
+        elements.beforeOverwrite(() -> access.<@Nullable Bytes>read(
+                () -> index >= 0 && index < localSize() ? ListRows.element(access.table(), name(), index) : null));
         return removed(within(index, replace(index, null, elements.encode(element))))
                 .orElseThrow();
     }
@@ -150,6 +152,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         int index = 0;
         for (Iterator<Bytes> all = iterator(value -> value); all.hasNext(); index++) {
             Bytes old = all.next();
+            elements.requireWhole(old);
             if (!(replace(index, old, elements.encode(function.apply(elements.decode(old))))
                     instanceof DataReply.Item)) {
                 throw moved();

@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.Unreadable;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         }
         Bytes encodedKey = keys.encode(key);
         Bytes encodedValue = values.encode(value);
+        values.beforeOverwrite(() -> access.find(encodedKey));
         access.admit(encodedKey, encodedValue);
         return item(access.write(
                 new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)));
@@ -60,6 +62,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     @Override
     public boolean updateValue(K key, V value) {
+        values.beforeOverwrite(() -> access.find(keys.encode(key)));
         return setValue(keys.encode(key), null, values.encode(value)) instanceof DataReply.Done;
     }
 
@@ -73,6 +76,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
             if (stored == null || !values.matcher(expected).test(stored)) {
                 return false;
             }
+            values.requireWhole(stored);
             hash = stored.hash();
             limit.run();
         }
@@ -115,22 +119,44 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Optional<Item<K, V>> peek(boolean highest) {
-        return item(access.read(() -> {
+        return item(end(highest));
+    }
+
+    private DataReply end(boolean highest) {
+        return access.read(() -> {
             Bytes key = DataState.end(access.table(), name(), highest);
             return key == null
                     ? new DataReply.Done()
                     : DataState.displaced(key, access.table().find(name(), key));
-        }));
+        });
     }
 
     @Override
     public Optional<Item<K, V>> pollMin() {
-        return item(access.write(new DataCommand.Poll(name(), access.type(), false)));
+        return poll(false);
     }
 
     @Override
     public Optional<Item<K, V>> pollMax() {
-        return item(access.write(new DataCommand.Poll(name(), access.type(), true)));
+        return poll(true);
+    }
+
+    private Optional<Item<K, V>> poll(boolean highest) {
+        if (values.outdated()) {
+            values.requireWhole(DataAccess.valueOf(end(highest)));
+        }
+        DataReply reply = access.write(new DataCommand.Poll(name(), access.type(), highest));
+        if (reply instanceof DataReply.Item taken) {
+            try {
+                values.requireWhole(taken.value());
+            } catch (Unreadable newer) {
+                // The item arrived after the check, and goes back as it was.
+                access.write(new DataCommand.Offer(
+                        name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
+                throw newer;
+            }
+        }
+        return item(reply);
     }
 
     @Override

@@ -26,6 +26,9 @@ record Slots<V>(DataAccess access, Element<V> values) {
     /** Puts a value, or removes the key for null, and returns the value that was there. */
     @Nullable
     V exchange(Bytes key, DataCommand.Condition when, @Nullable V value, long ttlMillis) {
+        if (value != null && when != DataCommand.Condition.ABSENT) {
+            values.beforeOverwrite(() -> access.at(Consistency.LINEARIZABLE).find(key));
+        }
         return values.decodeOrNull(DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, encode(value), ttlMillis)));
     }
 
@@ -44,6 +47,7 @@ record Slots<V>(DataAccess access, Element<V> values) {
             if (expected == null || bytes == null || !values.matcher(expected).test(bytes)) {
                 return false;
             }
+            values.requireWhole(bytes);
             limit.run();
         }
         return true;
@@ -56,6 +60,7 @@ record Slots<V>(DataAccess access, Element<V> values) {
         Runnable limit = access.contentionLimit();
         Bytes before = access.at(Consistency.LINEARIZABLE).find(key);
         while (true) {
+            values.requireWhole(before);
             V value = function.apply(values.decodeOrNull(before));
             Bytes after = encode(value);
             if (Objects.equals(before, after)

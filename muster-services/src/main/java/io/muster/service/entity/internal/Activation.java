@@ -41,6 +41,10 @@ final class Activation {
     boolean mailboxFirst;
     long usedAt;
 
+    /** When the stored calls are tried again, if this node could not read one of them or the state. */
+    @Nullable
+    Long heldUntil;
+
     private final AtomicBoolean outdated = new AtomicBoolean();
     private final Address address;
     private final EntityModel model;

@@ -12,6 +12,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.ShardLeader;
@@ -53,6 +54,13 @@ final class Delivery implements Activation.Job {
 
     @Override
     public void run() throws InterruptedException {
+        try {
+            method.requireWhole(
+                    worker.registry().waiting().builds(), message.call().arguments());
+        } catch (Unreadable newer) {
+            worker.hold(entity, newer);
+            return;
+        }
         Optional<ShardLeader.Permit> admitted =
                 message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
         if (admitted.isEmpty()) {
@@ -65,6 +73,12 @@ final class Delivery implements Activation.Job {
             outcome = method.rpc().sql() ? withSql() : plain();
         } finally {
             admitted.get().close();
+        }
+        Unreadable unreadable = lastTurn == null ? null : lastTurn.unreadable();
+        if (unreadable != null) {
+            entity.outdate();
+            worker.hold(entity, unreadable);
+            return;
         }
         try {
             record(outcome);
@@ -166,6 +180,10 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
+        if (lastTurn != null && lastTurn.unreadable() != null) {
+            // This is not recorded: the message waits for a newer build.
+            return new InboxCommand.Failed(message.id(), "", 0);
+        }
         // The shutdown itself may have caused the failure, so the next leader delivers the message again.
         if (!leader.active() || (leader.stopping() && !method.declares(thrown))) {
             throw new InterruptedException();

@@ -6,6 +6,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Unreadable;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +70,13 @@ final class DirectCalls {
         RpcMethod method = model == null ? null : model.method(call.method());
         if (model == null || method == null) {
             response.complete(new DirectResponse.NotKnown());
+            return;
+        }
+        try {
+            method.requireWhole(worker.registry().waiting().builds(), call.arguments());
+        } catch (Unreadable newer) {
+            worker.reportWaiting(call.to(), newer.need(), newer.lacking());
+            response.complete(new DirectResponse.Refused("it waits for " + newer.lacking()));
             return;
         }
         if (!worker.leader().confirm()) {

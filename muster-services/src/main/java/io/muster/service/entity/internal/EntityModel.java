@@ -6,6 +6,8 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeVariables;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.spi.Telemetry;
 import java.lang.reflect.Method;
@@ -206,5 +208,13 @@ public final class EntityModel {
                 .filter(each -> each.rpc().sql())
                 .map(RpcMethod::method)
                 .toList();
+    }
+
+    /** Tells the other builds which methods and classes this one has. */
+    void define(Builds builds) {
+        builds.define(
+                type.classes().isEmpty() ? type.api() : type.classes().getFirst(),
+                Definition.entity(type.name(), List.copyOf(byName.keySet())));
+        byName.values().forEach(method -> builds.define(method.arguments().outlines()));
     }
 }

@@ -49,7 +49,7 @@ public final class EntityModule implements ServiceModule {
         client.serve(InboxQueries.ENDING);
         client.serve(InboxQueries.RELIEF);
         client.serve(InboxQueries.LARGEST_STATES);
-        EntityRegistry registry = new EntityRegistry(contexts);
+        EntityRegistry registry = new EntityRegistry(contexts, shards.waiting());
         EntityService started = new EntityService(client, registry);
         service = started;
         shards.lead(Inboxes.PART, leader -> {

@@ -8,6 +8,7 @@ import io.muster.service.entity.EntityType;
 import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.WaitingWork;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +28,15 @@ final class EntityRegistry {
     private final Codecs codecs = new Codecs();
     private final List<Consumer<EntityTypeRegistered>> listeners = new CopyOnWriteArrayList<>();
     private final CallContexts contexts;
+    private final WaitingWork waiting;
 
-    EntityRegistry(CallContexts contexts) {
+    EntityRegistry(CallContexts contexts, WaitingWork waiting) {
         this.contexts = contexts;
+        this.waiting = waiting;
+    }
+
+    WaitingWork waiting() {
+        return waiting;
     }
 
     CallContexts contexts() {
@@ -73,6 +80,7 @@ final class EntityRegistry {
         if (!problems.isEmpty()) {
             throw new DeploymentRejectedException(problems);
         }
+        model.define(waiting.builds());
         models.put(type.name(), model);
     }
 
@@ -96,7 +104,11 @@ final class EntityRegistry {
     }
 
     private synchronized TypeCodec<Object> newStateCodec(Class<?> type) {
-        return stateCodecs.computeIfAbsent(type, absent -> codecs.of(type, "the state " + type.getSimpleName()));
+        return stateCodecs.computeIfAbsent(type, absent -> {
+            TypeCodec<Object> codec = codecs.of(type, "the state " + type.getSimpleName());
+            waiting.builds().define(codec.outlines());
+            return codec;
+        });
     }
 
     static ServiceException unknown(String node, String what) {

@@ -6,6 +6,9 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
@@ -30,6 +33,7 @@ final class EntityWorker implements PartWorker {
     private static final int CROWDED = 9_000;
 
     private static final int UNKNOWN_NAMES_MAX = 100;
+    private static final Duration HOLD = Duration.ofSeconds(2);
 
     private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
     private final EntityService service;
@@ -123,6 +127,10 @@ final class EntityWorker implements PartWorker {
         change(() -> {
             if (model == null) {
                 warnOnce("the entity type '" + address.type() + "'");
+                reportWaiting(
+                        address,
+                        Definition.entity(address.type(), List.of()),
+                        "the entity type '" + address.type() + "'");
                 return;
             }
             // A notice may be older than the delivery of its message.
@@ -134,6 +142,16 @@ final class EntityWorker implements PartWorker {
                 dispatch(entity);
             }
         });
+    }
+
+    void reportWaiting(Address address, Definition need, String lacking) {
+        registry.waiting().report("entity " + address, leader.shard().name(), need, lacking);
+    }
+
+    /** Lets the stored calls of an entity wait, because only a newer build can read the next one or the state. */
+    void hold(Activation entity, Unreadable newer) {
+        reportWaiting(entity.address(), newer.need(), newer.lacking());
+        change(() -> entity.heldUntil = Waits.deadline(host, HOLD));
     }
 
     private void warnOnce(String what) {
@@ -222,6 +240,11 @@ final class EntityWorker implements PartWorker {
             return new Delivery(this, entity, message, method);
         }
         if (message != null) {
+            String name = message.call().method();
+            reportWaiting(
+                    entity.address(),
+                    Definition.entity(entity.address().type(), List.of(name)),
+                    "the method '" + name + "'");
             warnOnce("the method '" + message.call().method() + "' of '"
                     + entity.type().name() + "'");
         }
@@ -236,6 +259,9 @@ final class EntityWorker implements PartWorker {
      * or a call that is already in the mailbox would be reported as refused, be sent again, and run twice.
      */
     private Inboxes.@Nullable Message nextStored(Activation entity) {
+        if (entity.heldUntil != null && Waits.left(host, entity.heldUntil).isPositive()) {
+            return null;
+        }
         boolean inOrder = entity.type().concurrency() == 1;
         try {
             return leader.<Inboxes.@Nullable Message>read(

@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
@@ -12,6 +13,8 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.Unreadable;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +69,15 @@ record RpcMethod(
         } catch (NotEncodableException e) {
             throw new CommandRejectedException(
                     CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+        }
+    }
+
+    /** Throws {@link Unreadable} if the arguments have a part that only a newer build can read. */
+    void requireWhole(Builds builds, Bytes encoded) {
+        try {
+            var unused = builds.read(() -> arguments.decode(encoded.array()));
+        } catch (MalformedValueException notNewer) {
+            // The call decodes the arguments, and fails.
         }
     }
 

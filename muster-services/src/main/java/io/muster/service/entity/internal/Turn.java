@@ -1,6 +1,7 @@
 package io.muster.service.entity.internal;
 
 import io.muster.ServiceException;
+import io.muster.codec.TypeCodec;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.inbox.Address;
@@ -12,6 +13,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.spi.Tracer;
 import java.sql.Connection;
@@ -48,6 +50,7 @@ final class Turn {
     private long tellBytes;
     private Activation.@Nullable Waiting timedOut;
     private boolean endedCycle;
+    private @Nullable Unreadable unreadable;
     private BooleanSupplier callerGone = () -> false;
 
     /** The result of user code, or what it has thrown. */
@@ -208,9 +211,24 @@ final class Turn {
     @SuppressWarnings("unchecked") // Class.cast refuses a primitive class
     <S> Optional<S> state(Class<S> type) {
         Bytes bytes = saved != null ? saved : worker.leader().read(inboxes -> inboxes.state(address()));
-        return bytes.size() == 0
-                ? Optional.empty()
-                : Optional.ofNullable((S) worker.registry().stateCodec(type).decode(bytes.array()));
+        if (bytes.size() == 0) {
+            return Optional.empty();
+        }
+        TypeCodec<Object> codec = worker.registry().stateCodec(type);
+        try {
+            return Optional.ofNullable(
+                    (S) worker.registry().waiting().builds().<@Nullable Object>read(() -> codec.decode(bytes.array())));
+        } catch (Unreadable newer) {
+            unreadable = newer;
+            worker.reportWaiting(address(), newer.need(), newer.lacking());
+            throw newer;
+        }
+    }
+
+    /** Returns why this turn could not read the saved state, or null. Such a turn must have no outcome. */
+    @Nullable
+    Unreadable unreadable() {
+        return unreadable;
     }
 
     void save(Class<?> type, Object state) {
@@ -270,6 +288,10 @@ final class Turn {
     }
 
     InboxCommand.Done done(Bytes reply) {
+        if (unreadable != null) {
+            // The code has caught it, and may have saved a state that is not based on the stored one.
+            throw unreadable;
+        }
         Inboxes.Message stored = Objects.requireNonNull(message);
         return new InboxCommand.Done(
                 stored.id(),

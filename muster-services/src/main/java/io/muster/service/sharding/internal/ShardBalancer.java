@@ -4,10 +4,13 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.codec.Added;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.internal.config.ServiceKeys;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,9 +18,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives away the shards that this node leads and {@link ShardAssignment} assigns to another. With placement, the
@@ -36,8 +41,14 @@ final class ShardBalancer {
     private final Duration delay;
     private final Duration interval;
     private final Map<String, Map<ShardId, String>> owners = new TreeMap<>();
+    private final WaitingWork waiting;
+
+    /** The shards that this node has given away for lack of code, with what it lacked. */
+    private final Map<String, Definition> declined = new TreeMap<>();
+
+    private final Map<ShardId, Long> nextMove = new TreeMap<>();
     private volatile int weight;
-    private volatile Offer own = new Offer(0, List.of(), 0);
+    private volatile Offer own = Offer.NONE;
     private volatile boolean stopped;
     private SortedMap<String, SortedMap<String, Integer>> weights = new TreeMap<>();
     private volatile long settledAt;
@@ -48,10 +59,26 @@ final class ShardBalancer {
      * @param weight its weight, 0 if it cannot lead now
      * @param groups the shard groups that it may lead
      * @param view a hash of the weights that it knows; nodes with different views would pass a shard back and forth
+     * @param declined the shards with work that its build cannot run, or null
      */
-    record Offer(int weight, List<String> groups, int view) {}
+    record Offer(
+            int weight,
+            List<String> groups,
+            int view,
+            @Added(level = 3) @Nullable List<String> declined) {
+        static final Offer NONE = new Offer(0, List.of(), 0, null);
 
-    ShardBalancer(Shards shards, Collection<ShardRunner> runners) {
+        Offer declining(Collection<String> shards) {
+            return new Offer(weight, groups, view, shards.isEmpty() ? null : List.copyOf(shards));
+        }
+
+        boolean declines(ShardId shard) {
+            return declined != null && declined.contains(shard.name());
+        }
+    }
+
+    ShardBalancer(Shards shards, Collection<ShardRunner> runners, WaitingWork waiting) {
+        this.waiting = waiting;
         this.shards = shards;
         this.node = shards.node();
         this.runners = runners;
@@ -63,10 +90,7 @@ final class ShardBalancer {
 
     void start() {
         node.requests()
-                .serve(
-                        TOPIC,
-                        body -> CompletableFuture.completedFuture(
-                                OFFERS.encode(stopped ? new Offer(0, List.of(), 0) : own)));
+                .serve(TOPIC, body -> CompletableFuture.completedFuture(OFFERS.encode(stopped ? Offer.NONE : own)));
         driver.start(this::step);
     }
 
@@ -95,7 +119,11 @@ final class ShardBalancer {
                 .filter(runner -> runner.id().number() == 0 && runner.eligible())
                 .map(runner -> runner.id().group())
                 .toList();
-        own = new Offer(able ? weight : 0, groups, weights.hashCode());
+        declined.values().removeIf(waiting.builds()::has);
+        own = new Offer(able ? weight : 0, groups, weights.hashCode(), null).declining(declined.keySet());
+        Map<String, Map<String, Definition>> wanted = waiting.ableMembers();
+        runners.forEach(runner ->
+                giveAwayForCode(runner, wanted.getOrDefault(runner.id().name(), Map.of())));
         if (shards.placed()) {
             shards.queries().forgetOld();
             runners.forEach(this::giveAwayIfUnfit);
@@ -112,7 +140,7 @@ final class ShardBalancer {
             }
             if (weight == 0 || !runner.eligible()) {
                 handOver(runner, owner);
-            } else if (settled && offer.view() == weights.hashCode()) {
+            } else if (settled && offer.view() == weights.hashCode() && !offer.declines(runner.id())) {
                 handOver(runner, owner);
                 settledAt = Waits.deadline(node.host(), interval);
                 return interval;
@@ -128,21 +156,51 @@ final class ShardBalancer {
                 .toList();
     }
 
+    /** Gives a shard to one of the members that can run its waiting work. */
+    private void giveAwayForCode(ShardRunner runner, Map<String, Definition> able) {
+        ShardId id = runner.id();
+        Long notBefore = nextMove.get(id);
+        if (able.isEmpty()
+                || stopped
+                || shards.leadingTerm(id) == 0
+                || (notBefore != null && Waits.left(node.host(), notBefore).isPositive())) {
+            return;
+        }
+        // Two builds may each have work that only the other can run, so each gets time for its own.
+        nextMove.put(id, Waits.deadline(node.host(), AFTER_FAILURE));
+        successor(
+                        id,
+                        voters(node.glance(id.name())).stream()
+                                .filter(able::containsKey)
+                                .toList())
+                .ifPresent(voter -> {
+                    declined.put(id.name(), Objects.requireNonNull(able.get(voter)));
+                    own = own.declining(declined.keySet());
+                    handOver(runner, voter);
+                });
+    }
+
     private void giveAwayIfUnfit(ShardRunner runner) {
         ShardId id = runner.id();
         if (!stopped && shards.leadingTerm(id) > 0 && (weight == 0 || !runner.eligible())) {
-            ask(voters(node.glance(id.name()))).entrySet().stream()
-                    .filter(offer -> !offer.getKey().equals(node.id())
-                            && offer.getValue().weight() > 0
-                            && offer.getValue().groups().contains(id.group()))
-                    .map(Map.Entry::getKey)
-                    .min(Comparator.comparingLong(voter -> ShardLayout.hash(id.name(), voter)))
-                    .ifPresent(voter -> handOver(runner, voter));
+            successor(id, voters(node.glance(id.name()))).ifPresent(voter -> handOver(runner, voter));
         }
+    }
+
+    private Optional<String> successor(ShardId id, List<String> candidates) {
+        return ask(candidates).entrySet().stream()
+                .filter(offer -> !offer.getKey().equals(node.id())
+                        && offer.getValue().weight() > 0
+                        && offer.getValue().groups().contains(id.group()))
+                .map(Map.Entry::getKey)
+                .min(Comparator.comparingLong(voter -> ShardLayout.hash(id.name(), voter)));
     }
 
     /** Lets the running work of a shard finish, and transfers its leadership, if this node leads it. */
     void handOver(ShardId id, String to) {
+        if (ask(List.of(to)).getOrDefault(to, Offer.NONE).declines(id)) {
+            return;
+        }
         runners.stream()
                 .filter(runner -> runner.id().equals(id) && !stopped && shards.leadingTerm(id) > 0)
                 .forEach(runner -> handOver(runner, to));

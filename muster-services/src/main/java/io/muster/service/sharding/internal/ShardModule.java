@@ -8,6 +8,7 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.sharding.Sharding;
 import io.muster.spi.CommandHandler;
 import java.lang.System.Logger.Level;
@@ -67,7 +68,7 @@ public final class ShardModule implements ServiceModule {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
             runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader, stalls));
         });
-        ShardBalancer balancer = new ShardBalancer(shards, runners.values());
+        ShardBalancer balancer = new ShardBalancer(shards, runners.values(), stalls.waiting());
         PlacementPlanner planner = new PlacementPlanner(shards, balancer);
         started = new Started(
                 shards,
@@ -151,5 +152,10 @@ public final class ShardModule implements ServiceModule {
     @Override
     public void stop() {
         started().runners().values().forEach(ShardRunner::stop);
+    }
+
+    /** Returns the work that this node's build cannot run. A shard with such work moves to a node that can. */
+    public WaitingWork waiting() {
+        return stalls.waiting();
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.Subscription;
@@ -12,11 +13,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Consumers {
     private final LockService locks;
     private final HandlerScope scope;
+    private final WaitingWork waiting;
     private final List<Running> all = new CopyOnWriteArrayList<>();
 
-    Consumers(LockService locks, HandlerScope scope) {
+    Consumers(LockService locks, HandlerScope scope, WaitingWork waiting) {
+        this.waiting = waiting;
         this.locks = locks;
         this.scope = scope;
+    }
+
+    WaitingWork waiting() {
+        return waiting;
     }
 
     HandlerScope scope() {

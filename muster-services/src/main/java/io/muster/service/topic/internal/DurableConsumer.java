@@ -6,6 +6,8 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.lock.Held;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.TopicMessage;
@@ -72,6 +74,19 @@ final class DurableConsumer<T> {
                     }
                 } catch (InterruptedException e) {
                     throw e;
+                } catch (Unreadable newer) {
+                    WaitingWork waiting = topic.consumers().waiting();
+                    waiting.report(
+                            "consumer '" + name + "' of topic '" + topic.name() + "'",
+                            lockName(),
+                            newer.need(),
+                            newer.lacking());
+                    Waits.done(group.host(), lost, Driver.IDLE);
+                    if (waiting.ableMembers().containsKey(lockName())) {
+                        // The node campaigns again, behind the other candidates.
+                        held.close();
+                        return;
+                    }
                 } catch (Exception e) {
                     log(e);
                     Waits.done(group.host(), lost, retry);
@@ -128,8 +143,15 @@ final class DurableConsumer<T> {
     }
 
     private void handle(Page page, int position) throws HandlerFailure {
+        TopicMessage<T> message;
         try {
-            TopicMessage<T> message = topic.message(page, position);
+            message = topic.message(page, position);
+        } catch (Unreadable newer) {
+            throw newer;
+        } catch (RuntimeException e) {
+            throw new HandlerFailure(page.offset(position), e);
+        }
+        try {
             if (message.missed() > 0) {
                 Driver.LOG.log(
                         Level.WARNING,

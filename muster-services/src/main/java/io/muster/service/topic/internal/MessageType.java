@@ -8,6 +8,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;
+import io.muster.service.internal.builds.Builds;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.function.Function;
@@ -18,8 +19,9 @@ import java.util.function.Function;
  * @param <T> the type of the messages
  * @param name the name by which a use with another type is noticed
  * @param codec encodes at the publisher and decodes at the consumer
+ * @param builds refuses a message that only a newer build can read whole
  */
-public record MessageType<T>(String name, TypeCodec<T> codec) {
+public record MessageType<T>(String name, TypeCodec<T> codec, Builds builds) {
     static final int BYTES_MAX = 256 << 10;
 
     /** The names of a topic and a consumer are joined to the name of a lock. */
@@ -27,8 +29,14 @@ public record MessageType<T>(String name, TypeCodec<T> codec) {
 
     /** Returns the message type, or throws {@link IllegalArgumentException} with the reason. */
     public static <T> MessageType<T> of(Type type) {
+        return of(type, new Builds());
+    }
+
+    static <T> MessageType<T> of(Type type, Builds builds) {
         Type boxed = UserValues.boxed(type);
-        return new MessageType<>(TypeNames.of(boxed), UserValues.codec(new Codecs(), boxed, "the message"));
+        TypeCodec<T> codec = UserValues.codec(new Codecs(), boxed, "the message");
+        builds.define(codec.outlines());
+        return new MessageType<>(TypeNames.of(boxed), codec, builds);
     }
 
     /** Returns a valid name of a topic or consumer, and otherwise throws {@link IllegalArgumentException}. */
@@ -56,7 +64,7 @@ public record MessageType<T>(String name, TypeCodec<T> codec) {
 
     T decode(Bytes bytes) {
         try {
-            return Objects.requireNonNull(codec.decode(bytes.array()));
+            return builds.read(() -> Objects.requireNonNull(codec.decode(bytes.array())));
         } catch (MalformedValueException e) {
             throw new ServiceException(
                     "MUSTER-0948",

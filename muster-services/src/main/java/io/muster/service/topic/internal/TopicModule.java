@@ -61,7 +61,7 @@ public final class TopicModule implements ServiceModule, Topics {
     @Override
     public synchronized void start(MusterNode node) {
         ServiceGroup<TopicCommand, TopicReply> group = new ServiceGroup<>(node, TopicState.GROUP, handler);
-        Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts));
+        Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls.waiting());
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
                 group.startUpgrade(new TopicCommand.Upgrade()),
@@ -97,7 +97,8 @@ public final class TopicModule implements ServiceModule, Topics {
     }
 
     private MessageType<?> type(Type type) {
-        return types.computeIfAbsent(type, MessageType::of);
+        return types.computeIfAbsent(
+                type, absent -> MessageType.of(type, stalls.waiting().builds()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.MessageHandler;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private final Host host;
     private final long id;
     private final String topic;
+    private final AtomicLong unreadable = new AtomicLong();
     private final MessageType<T> type;
     private final SubscriberOptions options;
     private final MemberFilter producers;
@@ -263,6 +266,17 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             if (message.type().equals(type.name())) {
                 return type.decode(message.value());
             }
+        } catch (Unreadable newer) {
+            // Nothing stores a transient message, so it cannot wait for another node.
+            long skipped = unreadable.incrementAndGet();
+            if (Long.bitCount(skipped) == 1) {
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0973 a subscriber of topic '" + topic + "' has skipped " + skipped
+                                + " messages that need " + newer.lacking()
+                                + ". Finish the deployment, or use a durable topic");
+            }
+            return null;
         } catch (ServiceException e) {
             Driver.LOG.log(Level.WARNING, e.getMessage());
         }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
@@ -9,6 +10,8 @@ import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
@@ -230,6 +233,15 @@ public final class ActivityType {
     @Nullable
     Object placeholder() {
         return placeholder;
+    }
+
+    /** Throws {@link Unreadable} if the arguments have a part that only a newer build can read. */
+    public void requireWhole(Builds builds, Bytes encoded) {
+        try {
+            var unused = builds.read(() -> arguments.decode(encoded.array()));
+        } catch (MalformedValueException notNewer) {
+            // The attempt decodes the arguments, and fails.
+        }
     }
 
     @Nullable

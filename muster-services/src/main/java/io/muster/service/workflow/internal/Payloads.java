@@ -12,6 +12,8 @@ import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.Unreadable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
@@ -38,6 +40,7 @@ public final class Payloads {
     private static final TypeCodec<Signal> SIGNALS = ServiceCodecs.of(Signal.class);
 
     private final Codecs codecs = new Codecs();
+    private final Builds builds;
     private final Map<Class<?>, TypeCodec<Object>> signalCodecs = new ConcurrentHashMap<>();
 
     private final Set<String> sensitive = ConcurrentHashMap.newKeySet();
@@ -67,12 +70,19 @@ public final class Payloads {
         }
     }
 
-    Payloads() {}
+    Payloads() {
+        this(new Builds());
+    }
+
+    Payloads(Builds builds) {
+        this.builds = builds;
+    }
 
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
     synchronized TypeCodec<Object> codec(Type type, String where) {
         refuse(codecs.problems(type, where));
         TypeCodec<Object> codec = codecs.of(type, where);
+        builds.define(codec.outlines());
         sensitive.addAll(codec.sensitiveFields());
         return codec;
     }
@@ -86,6 +96,7 @@ public final class Payloads {
                 .flatMap(List::stream)
                 .toList());
         ArgumentsCodec codec = codecs.arguments(method, types, names, where);
+        builds.define(codec.outlines());
         sensitive.addAll(codec.sensitiveFields());
         return codec;
     }
@@ -125,6 +136,33 @@ public final class Payloads {
             return codec.decode(bytes.array());
         } catch (MalformedValueException e) {
             throw Refusals.invalid(what + " does not decode as " + codec.type().getTypeName() + ": " + e.getMessage());
+        }
+    }
+
+    /** Like {@link #decode}, for a value that workflow code acts on. It may throw {@link Unreadable}. */
+    @Nullable
+    Object decodeWhole(String what, TypeCodec<Object> codec, Bytes bytes) {
+        try {
+            return builds.<@Nullable Object>read(() -> codec.decode(bytes.array()));
+        } catch (MalformedValueException e) {
+            // This fails again, with the message for the user.
+            return decode(what, codec, bytes);
+        }
+    }
+
+    /** Throws {@link Unreadable} if a signal has a part that only a newer build can read. */
+    void requireWhole(Class<?> type, Bytes bytes) {
+        Signal signal = Signal.of(bytes);
+        Class<?> sent = SignalTypes.named(signal, type).orElse(null);
+        if (sent == null) {
+            return;
+        }
+        try {
+            TypeCodec<Object> codec = signalCodec(sent);
+            var unused = builds.<@Nullable Object>read(
+                    () -> codec.decode(signal.value().array()));
+        } catch (MalformedValueException notNewer) {
+            // The caller decodes the signal, and reports this.
         }
     }
 
@@ -170,6 +208,7 @@ public final class Payloads {
                 || (SignalTypes.convertible(signal.type(), type) && decodes(type, signal.value()))) {
             return null;
         }
+        builds.requireNotNewer(signal.type());
         return "the signal has the type " + Names.shown(signal.type(), 100) + ", and the code expects "
                 + type.getSimpleName();
     }

@@ -60,7 +60,8 @@ final class Replay {
     private Ending succeed(WorkflowCode<?, ?> code, Bytes input) throws Exception {
         Object result = null;
         try {
-            result = ((WorkflowCode<@Nullable Object, ?>) code).run(type.input(input), context);
+            result = ((WorkflowCode<@Nullable Object, ?>) code)
+                    .run(context.whole(() -> type.wholeInput(input)), context);
         } catch (RunContext.Continuation e) {
             Objects.requireNonNull(context.nextInput(), "the continuation belongs to another run");
         }

@@ -1,10 +1,12 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
+import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.Request;
@@ -115,6 +117,15 @@ final class RunContext implements WorkflowContext {
         }
     }
 
+    /** Calls a decoder, and unwinds the run if only a newer build can read the data. The code must not see that. */
+    <T extends @Nullable Object> T whole(Supplier<T> decoder) {
+        try {
+            return decoder.get();
+        } catch (Unreadable newer) {
+            throw engine(() -> steps.stall(newer));
+        }
+    }
+
     private void tell(Runnable call) {
         var unused = engine(() -> {
             call.run();
@@ -202,10 +213,10 @@ final class RunContext implements WorkflowContext {
 
     private <T> Optional<Request<T>> take(String name, Class<T> valueType, @Nullable Duration limit) {
         type.signals().see(Names.check("signal", name), valueType);
-        Steps.Result result = await(
-                () -> steps.signal(name, limit, value -> catalog.payloads().mismatch(valueType, value)));
+        Steps.Result result = whole(() -> await(
+                () -> steps.signal(name, limit, value -> catalog.payloads().mismatch(valueType, value))));
         return result.outcome() == HistoryEntry.Outcome.OK
-                ? Optional.of(messages.received(name, valueType, result.value()))
+                ? Optional.of(whole(() -> messages.received(name, valueType, result.value())))
                 : Optional.empty();
     }
 
@@ -262,12 +273,16 @@ final class RunContext implements WorkflowContext {
         Task<T> task = new Step<>(slot, result -> {
             Fault fault = result.fault();
             if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
-                return activity.result(result.value());
+                return resultOf("the recorded result of " + activity.name(), activity.resultCodec(), result);
             }
             throw unchecked(failures.ofActivity(activity, fault, result.attempts(), slot, compensating));
         });
         unjoined.put(slot, task);
         return task;
+    }
+
+    private @Nullable Object resultOf(String what, TypeCodec<Object> codec, Steps.Result result) {
+        return this.<@Nullable Object>whole(() -> catalog.payloads().decodeWhole(what, codec, result.value()));
     }
 
     /** Throws a checked exception through frames that cannot declare it. The activity's method does declare it. */
@@ -327,7 +342,7 @@ final class RunContext implements WorkflowContext {
             if (fault != null) {
                 throw failures.ofChild(child, fault, slot);
             }
-            return child.result(result.value());
+            return resultOf("the result of workflow '" + child.name() + "'", child.resultCodec(), result);
         });
     }
 

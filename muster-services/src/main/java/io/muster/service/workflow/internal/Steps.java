@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.HistoryEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,6 +109,11 @@ public interface Steps {
 
     /** Returns the error that unwinds a run for which this node lacks something. It is replayed later. */
     Error stall(String lacking);
+
+    /** Returns the error that unwinds a run whose data only a newer build can read. */
+    default Error stall(Unreadable data) {
+        return stall(data.lacking());
+    }
 
     /** Sets the status text. */
     void status(String text);

@@ -5,6 +5,8 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class WorkflowCatalog implements WorkflowRegistry {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._:$-]{1,100}");
 
-    private final Payloads payloads = new Payloads();
+    private final Payloads payloads;
+    private final WaitingWork waiting;
     private final Map<String, WorkflowType> workflows = new ConcurrentSkipListMap<>();
     private final Map<Class<?>, WorkflowType> byClass = new ConcurrentHashMap<>();
     private final Map<String, ActivityType> activities = new ConcurrentHashMap<>();
@@ -57,7 +60,19 @@ public final class WorkflowCatalog implements WorkflowRegistry {
 
     /** Creates an empty catalog. */
     public WorkflowCatalog(CallContexts contexts) {
+        this(contexts, new WaitingWork());
+    }
+
+    /** Creates the empty catalog of a node. */
+    public WorkflowCatalog(CallContexts contexts, WaitingWork waiting) {
         this.contexts = contexts;
+        this.waiting = waiting;
+        this.payloads = new Payloads(waiting.builds());
+    }
+
+    /** Returns the work that this node's build cannot run. */
+    public WaitingWork waiting() {
+        return waiting;
     }
 
     /** Returns the context carriers of this node. */
@@ -139,6 +154,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         WorkflowType added = new WorkflowType(this, type, options, instances);
         byClass.put(type, added);
         workflows.put(options.name(), added);
+        waiting.builds().define(type, Definition.workflow(options.name(), options.version()));
     }
 
     /** Adds a method of a bean class as an activity, or throws {@link IllegalArgumentException} with the remedy. */
@@ -176,6 +192,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
                 parameters.length == 0 ? Void.class : parameters[0]);
         activities.put(name, activity);
         workflows.put(name, added);
+        waiting.builds().define(bean, Definition.workflow(name, options.version()));
         return added;
     }
 

@@ -1,9 +1,11 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.ServiceException;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
@@ -11,6 +13,7 @@ import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -164,6 +167,24 @@ public final class WorkflowType {
     @Nullable
     Object input(Bytes bytes) {
         return Payloads.decode("the input of workflow '" + name() + "'", input, bytes);
+    }
+
+    /** Decodes the input for the code. It may throw {@link Unreadable}. */
+    @Nullable
+    Object wholeInput(Bytes bytes) {
+        return catalog.payloads().decodeWhole("the input of workflow '" + name() + "'", input, bytes);
+    }
+
+    /** Returns why an input does not fit this code, unless it does or a newer build may have written it. */
+    public Optional<String> misfit(Bytes encodedInput) {
+        try {
+            var unused = wholeInput(encodedInput);
+            return Optional.empty();
+        } catch (Unreadable newer) {
+            return Optional.empty();
+        } catch (ServiceException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     Bytes encodeResult(@Nullable Object value) {

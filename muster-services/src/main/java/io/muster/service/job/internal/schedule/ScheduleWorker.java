@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -176,6 +177,11 @@ final class ScheduleWorker implements PartWorker {
         StoredStart target = code == null ? due.definition().target() : code.applyTo(due.definition());
         Planner planner = new Planner(due.definition(), due.progress());
         Plan plan = planner.plan(due.name(), code);
+        Optional<String> misfit =
+                type == null || plan.starts().isEmpty() ? Optional.empty() : type.misfit(target.input());
+        if (misfit.isPresent()) {
+            throw new IllegalArgumentException(misfit.get() + ". Store the schedule again with its new argument");
+        }
         plan.starts().forEach(time -> checkRoom(target, ScheduleState.key(due.name(), time)));
         if (late.remove(due.name())) {
             // Its time is that of the first refusal. Apply sets the present one, and asks again.

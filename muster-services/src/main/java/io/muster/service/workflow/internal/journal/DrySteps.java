@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
@@ -124,5 +125,11 @@ final class DrySteps extends ReplaySteps {
     @Override
     public Error stall(String lacking) {
         return park("the code needs " + lacking);
+    }
+
+    /** Such a run waits for another leader, and is never parked here. */
+    @Override
+    public Error stall(Unreadable data) {
+        return suspend();
     }
 }

@@ -1,9 +1,12 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.CommandRejectedException;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.queue.internal.Admission;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartWorker;
@@ -20,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,6 +42,7 @@ final class JournalWorker implements PartWorker {
     private final Map<Long, Integer> blocked = new HashMap<>();
 
     private final ResidentRuns residents = new ResidentRuns();
+    private final UnrunnableRuns unrunnable;
     private volatile int reportedFields;
 
     private record Found(RunKey key, Execution execution) {}
@@ -47,6 +52,8 @@ final class JournalWorker implements PartWorker {
         this.engine = engine;
         this.store = store;
         this.leader = leader;
+        this.unrunnable = new UnrunnableRuns(
+                engine.catalog(), leader.node().host(), leader.shard().name());
     }
 
     JournalEngine engine() {
@@ -96,6 +103,7 @@ final class JournalWorker implements PartWorker {
                         bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
         leader.read(state -> state.tables().running((key, run) -> !awaitsCode(key, run)))
                 .forEach(this::offer);
+        var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
         AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
             // The rows in question are days old, so one view of the open runs serves the whole sweep.
@@ -108,9 +116,13 @@ final class JournalWorker implements PartWorker {
 
     /** Returns whether this leader has already recorded that it lacks the code of a run, and still does. */
     private boolean awaitsCode(RunKey key, Execution run) {
-        return run.token() == leader.token()
+        boolean awaits = run.token() == leader.token()
                 && !run.stall().isEmpty()
                 && engine.catalog().workflow(key.type()) == null;
+        if (awaits) {
+            unrunnable.reportLackOfCode(key, run);
+        }
+        return awaits && !unrunnable.cancelled(key, run);
     }
 
     /** Tells the shard which fields no node may show, before it stores a value that has one. */
@@ -207,18 +219,7 @@ final class JournalWorker implements PartWorker {
         if (type == null
                 || type.options().version() < version
                 || !engine.verifier().admits(key.type())) {
-            String stall = "a leader that can run version " + version + " of this workflow; node '"
-                    + leader.node().id() + "' "
-                    + (type == null
-                            ? "lacks it"
-                            : type.options().version() < version ? "has an older one" : "has not verified its code");
-            if (!stall.equals(run.stall())) {
-                new RunWriter(this, run, null).write(new JournalCommand.Note(stall));
-            }
-            if (leader.read(state -> state.tickets().of(run.serial())).stream()
-                    .anyMatch(ticket -> ticket.id().step() != RunTickets.EXECUTION)) {
-                new RunWriter(this, run, null).write(new JournalCommand.LeaveQueues());
-            }
+            awaitCode(key, run, type);
             return false;
         }
         boolean inherited = run.token() != leader.token();
@@ -230,11 +231,28 @@ final class JournalWorker implements PartWorker {
                     state -> state.tickets().find(run.serial(), RunTickets.EXECUTION)));
         }
         LiveSteps steps = new LiveSteps(this, type, key, run, writer, wakeup);
+        if (unrunnable.cancelled(key, run)) {
+            steps.abandon();
+        }
         try {
             Ending ending = inherited && permit.isEmpty()
                     ? new Ending.Parked(
                             ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
                     : replay(key, run, steps);
+            if (ending instanceof Ending.Parked parked && steps.mismatched() && awaitsNewerCode(key, run, parked)) {
+                return false;
+            }
+            Unreadable unreadable = steps.unreadable();
+            if (unreadable != null) {
+                unrunnable.report(key, unreadable.need(), unreadable.lacking());
+                leaveQueues(run);
+                ending = unrunnable.blocksScheduleForGood(key, run) ? failed(unreadable.getMessage()) : null;
+            } else if (ending instanceof Ending.Parked && UnrunnableRuns.blocksSchedule(run)) {
+                // A parked occurrence would stop its schedule, although the later ones may have another argument.
+                ending = type.misfit(Objects.requireNonNull(run.runInput()))
+                        .map(JournalWorker::failed)
+                        .orElse(ending);
+            }
             if (ending != null) {
                 steps.handOverValues();
                 writer.endsAt(steps.retryPoint());
@@ -245,6 +263,58 @@ final class JournalWorker implements PartWorker {
             residents.release(run.serial());
         }
         return !steps.stalled();
+    }
+
+    private void awaitCode(RunKey key, Execution run, @Nullable WorkflowType type) throws InterruptedException {
+        int version = run.origin().spec().version();
+        String stall = "a leader that can run version " + version + " of this workflow; node '"
+                + leader.node().id() + "' "
+                + (type == null
+                        ? "lacks it"
+                        : type.options().version() < version ? "has an older one" : "has not verified its code");
+        if (type == null || type.options().version() < version) {
+            unrunnable.reportLackOfCode(key, run);
+        }
+        JournalCommand.End end = unrunnable.endWithoutCode(key, run);
+        if (end != null) {
+            new RunWriter(this, run, null).write(end);
+        } else {
+            letWait(run, stall);
+        }
+    }
+
+    private static Ending failed(String reason) {
+        return new Ending.Closed(WorkflowState.FAILED, Bytes.EMPTY, reason, null);
+    }
+
+    /** Lets a run wait instead of parking it, if a newer build may have written the steps that this one lacks. */
+    private boolean awaitsNewerCode(RunKey key, Execution run, Ending.Parked parked) throws InterruptedException {
+        Definition need = engine.catalog()
+                .waiting()
+                .builds()
+                .newer(Definition.workflow(key.type(), 0))
+                .orElse(null);
+        if (need == null || unrunnable.cancelled(key, run)) {
+            return false;
+        }
+        String lacking = "a newer build of '" + key.type() + "': " + Names.shown(parked.reason(), Fault.TEXT_MAX);
+        unrunnable.report(key, need, lacking);
+        letWait(run, lacking);
+        return true;
+    }
+
+    private void letWait(Execution run, String stall) throws InterruptedException {
+        if (!stall.equals(run.stall())) {
+            new RunWriter(this, run, null).write(new JournalCommand.Note(stall));
+        }
+        leaveQueues(run);
+    }
+
+    private void leaveQueues(Execution run) throws InterruptedException {
+        if (leader.read(state -> state.tickets().of(run.serial())).stream()
+                .anyMatch(ticket -> ticket.id().step() != RunTickets.EXECUTION)) {
+            new RunWriter(this, run, null).write(new JournalCommand.LeaveQueues());
+        }
     }
 
     private @Nullable Ending replay(RunKey key, Execution run, LiveSteps steps) throws InterruptedException {

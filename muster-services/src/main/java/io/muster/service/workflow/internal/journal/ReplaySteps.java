@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.ActivityType;
@@ -48,6 +49,9 @@ abstract class ReplaySteps implements Steps {
     private int shieldedAt = -1;
     private int pureAt = -1;
     private boolean unwound;
+    private boolean mismatched;
+    private boolean abandoned;
+    private @Nullable Unreadable unreadable;
     private Ending.@Nullable Parked parked;
 
     ReplaySteps(WorkflowType workflow, RunKey key, Execution execution) {
@@ -130,7 +134,18 @@ abstract class ReplaySteps implements Steps {
         return slot;
     }
 
+    /** Returns whether the code has asked for other steps than the journal has. */
+    final boolean mismatched() {
+        return mismatched;
+    }
+
+    /** Treats the cancellation of a run that no node can continue as that of a parked run. */
+    final void abandon() {
+        abandoned = true;
+    }
+
     final String difference(int slot, String actual) {
+        mismatched = true;
         Slot row = recorded(slot);
         return "slot " + slot + " records " + (row == null ? "a step" : Slot.describe(row.kind(), row.name()))
                 + ", but the code " + actual;
@@ -431,7 +446,7 @@ abstract class ReplaySteps implements Steps {
     /** Returns whether the code is cut off wherever it stops. Compensations that have begun are never begun again. */
     final boolean cancelledWhileParked() {
         Execution row = execution();
-        return row.cut() != null || (row.cancel() == Execution.Cancel.FORCED && !row.compensating());
+        return abandoned || row.cut() != null || (row.cancel() == Execution.Cancel.FORCED && !row.compensating());
     }
 
     /** Command level 1 does not record that compensations have begun, so its unreached activities may be some. */
@@ -464,5 +479,19 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final int calls() {
         return next;
+    }
+
+    @Override
+    public Error stall(Unreadable data) {
+        check();
+        if (cancelledWhileParked() && shieldedAt < 0) {
+            return park(CANCELLED_WHILE_PARKED);
+        }
+        unreadable = data;
+        return stall(data.lacking() + ", which is not");
+    }
+
+    final @Nullable Unreadable unreadable() {
+        return unreadable;
     }
 }

@@ -5,6 +5,7 @@ import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -83,7 +84,7 @@ final class Verifier {
         List<WorkflowMismatch> first = new ArrayList<>();
         // An execution that is parked already must not stop the update that fixes another one.
         replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING), found -> {
-            if (found.warning()) {
+            if (found.warning() || hasNewerBuild(found.type())) {
                 return;
             }
             clean.remove(found.type());
@@ -104,6 +105,15 @@ final class Verifier {
         mismatch = text;
         notBefore = Waits.deadline(host, text == null ? Duration.ZERO : AGAIN);
         return FIRST_LOOK;
+    }
+
+    /** What a newer build has left behind must not stop a rollback. Its executions wait, and are reported. */
+    private boolean hasNewerBuild(String type) {
+        return engine.catalog()
+                .waiting()
+                .builds()
+                .newer(Definition.workflow(type, 0))
+                .isPresent();
     }
 
     List<WorkflowMismatch> verify() {

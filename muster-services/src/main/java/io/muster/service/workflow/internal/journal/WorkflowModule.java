@@ -80,7 +80,7 @@ public final class WorkflowModule implements ServiceModule {
             Stalls stalls) {
         this.queueConfig = new QueueConfig(config);
         this.stalls = stalls;
-        this.catalog = new WorkflowCatalog(contexts);
+        this.catalog = new WorkflowCatalog(contexts, stalls.waiting());
         this.store = store;
         this.choice = new EngineChoice(config);
         this.shards = shards;

@@ -1,0 +1,159 @@
+package io.muster.service.internal.builds;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The definitions that the cluster's builds have had, each with the time at which its first node started. The order of
+ * those times tells a member that a newer build has added from one that this build has removed. A build that returns in
+ * a rollback keeps its first time.
+ *
+ * <p>Histories merge in any order, because the earliest time wins. This class is thread-safe.
+ */
+final class BuildHistory {
+
+    /** Half of what a request between nodes can carry. */
+    private static final int WEIGHT_MAX = 512 << 10;
+
+    private final Map<Definition, Long> firstSeen = new LinkedHashMap<>();
+    private final Map<Long, Long> codeFirstSeen = new HashMap<>();
+    private final Set<Definition> own = new LinkedHashSet<>();
+    private final Map<String, Optional<Definition>> verdicts = new HashMap<>();
+
+    /** The time of a jar comes first, because a node may use one of its classes much later than the others. */
+    private final Comparator<Definition> byAge = Comparator.<Definition>comparingLong(
+                    each -> codeFirstSeen.getOrDefault(each.code(), Long.MAX_VALUE))
+            .thenComparingLong(each -> firstSeen.getOrDefault(each, Long.MAX_VALUE));
+
+    private long revision;
+
+    /** A definition with the time of its first node's start, in milliseconds since 1970. */
+    record Entry(Definition definition, long since) {}
+
+    /** The form in which a history is stored and sent. */
+    record Entries(List<Entry> all) {}
+
+    /** Adds a definition of this node, which started at a time. Returns whether the node did not have it yet. */
+    synchronized boolean addOwn(Definition definition, long started) {
+        if (!own.add(definition)) {
+            return false;
+        }
+        verdicts.clear();
+        merge(new Entries(List.of(new Entry(definition, started))));
+        return true;
+    }
+
+    synchronized void merge(Entries other) {
+        List<Entry> news = other.all().stream()
+                .filter(entry -> entry.since() < firstSeen.getOrDefault(entry.definition(), Long.MAX_VALUE))
+                .toList();
+        if (news.isEmpty()) {
+            return;
+        }
+        for (Entry entry : news) {
+            firstSeen.merge(entry.definition(), entry.since(), Math::min);
+            codeFirstSeen.merge(entry.definition().code(), entry.since(), Math::min);
+        }
+        forgetOldest();
+        verdicts.clear();
+        // What was forgotten at once is no change, or two nodes would send it back and forth.
+        revision += news.stream().anyMatch(entry -> firstSeen.containsKey(entry.definition())) ? 1 : 0;
+    }
+
+    private void forgetOldest() {
+        long excess = firstSeen.keySet().stream().mapToLong(Definition::weight).sum() - WEIGHT_MAX;
+        if (excess <= 0) {
+            return;
+        }
+        for (Definition oldest : firstSeen.keySet().stream().sorted(byAge).toList()) {
+            if (excess > 0 && !own.contains(oldest)) {
+                excess -= oldest.weight();
+                firstSeen.remove(oldest);
+            }
+        }
+        Set<Long> used = new HashSet<>();
+        firstSeen.keySet().forEach(each -> used.add(each.code()));
+        codeFirstSeen.keySet().retainAll(used);
+    }
+
+    synchronized Entries entries() {
+        return new Entries(firstSeen.entrySet().stream()
+                .map(each -> new Entry(each.getKey(), each.getValue()))
+                .toList());
+    }
+
+    /** Returns a number that grows with each change, and is 0 for an empty history. */
+    synchronized long revision() {
+        return revision;
+    }
+
+    synchronized long latestTime() {
+        return firstSeen.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    /** Returns whether this node has what some work needs. */
+    synchronized boolean has(Definition need) {
+        return own.stream().anyMatch(each -> each.covers(need));
+    }
+
+    /** Returns a newer build's class that has a member which this node's class lacks, such as {@code Order.region}. */
+    synchronized Optional<Definition> newerWith(String lost) {
+        return remembered("member " + lost, () -> {
+            String owner = lost.substring(0, Math.max(0, lost.indexOf('.')));
+            String member = lost.substring(lost.indexOf('.') + 1);
+            Optional<Definition> mine =
+                    own.stream().filter(each -> each.name().equals(owner)).min(byAge);
+            // The names of classes are not stored, so the newer build may also have renamed the class.
+            return mine.flatMap(known -> newerThan(
+                    known,
+                    other -> other.members().contains(member)
+                            && (other.name().equals(owner) || other.members().containsAll(known.members()))
+                            && !has(other.in(0))));
+        });
+    }
+
+    /** Returns a newer build's definition with a name. */
+    synchronized Optional<Definition> newerNamed(String name) {
+        return remembered(
+                "name " + name, () -> newerThanAll(other -> other.name().equals(name)));
+    }
+
+    /** Returns a newer build's definition of anything that this node defines too. */
+    synchronized Optional<Definition> newer() {
+        return remembered("any", () -> {
+            Set<String> names = new HashSet<>();
+            own.forEach(each -> names.add(each.name()));
+            return newerThanAll(other -> names.contains(other.name()));
+        });
+    }
+
+    private Optional<Definition> newerThanAll(Predicate<Definition> wanted) {
+        return own.stream().max(byAge).flatMap(youngest -> newerThan(youngest, wanted));
+    }
+
+    /** Returns the newest match as a need. Its jar identifies the nodes that have it, unless this node has that jar. */
+    private Optional<Definition> newerThan(Definition known, Predicate<Definition> wanted) {
+        return firstSeen.keySet().stream()
+                .filter(other -> byAge.compare(other, known) > 0 && !own.contains(other) && wanted.test(other))
+                .max(byAge)
+                .map(found -> own.stream().anyMatch(each -> each.code() == found.code())
+                        ? found.in(0)
+                        : new Definition(found.code(), "", 0, List.of()));
+    }
+
+    private Optional<Definition> remembered(String question, Supplier<Optional<Definition>> answer) {
+        if (verdicts.size() >= 1000) {
+            verdicts.clear();
+        }
+        return verdicts.computeIfAbsent(question, unused -> answer.get());
+    }
+}

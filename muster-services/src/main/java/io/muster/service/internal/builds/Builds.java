@@ -1,0 +1,239 @@
+package io.muster.service.internal.builds;
+
+import io.muster.Member;
+import io.muster.MusterNode;
+import io.muster.RequestException;
+import io.muster.codec.Losses;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.TypeOutline;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the application's values, and refuses those that a newer build has written and this one cannot read whole.
+ * The nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. An instance that is not
+ * started refuses nothing. This class is thread-safe.
+ */
+public final class Builds {
+
+    private static final String TOPIC = "muster.builds";
+    private static final Duration ASK = Duration.ofSeconds(1);
+    private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
+    private static final int DOUBTS_MAX = 1000;
+
+    /** No node has this, so work that needs it is tried again where it is. */
+    private static final Definition MORE_ANSWERS = new Definition(0, "answers of the members", 0, List.of());
+
+    private final BuildHistory history = new BuildHistory();
+
+    /** The latest revision that each member has confirmed. */
+    private final Map<String, Long> delivered = new ConcurrentHashMap<>();
+
+    private final Map<String, CompletableFuture<?>> sending = new ConcurrentHashMap<>();
+
+    /** For each loss that the members were asked about, when they are asked again. */
+    private final Map<String, Long> doubts = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Started started;
+
+    private record Started(MusterNode node, HistoryFile file, Driver driver, long since) {}
+
+    /** Loads the history, and starts to exchange it. Call this before any service starts. */
+    public void start(MusterNode node) {
+        HistoryFile file = new HistoryFile(node.config());
+        file.load(history);
+        long since = Math.max(node.host().clock().millis(), history.latestTime() + 1);
+        Started now = new Started(node, file, new Driver(node.host(), "muster-builds"), since);
+        started = now;
+        node.requests().serve(TOPIC, body -> {
+            merge(now, body);
+            return CompletableFuture.completedFuture(HistoryFile.CODEC.encode(history.entries()));
+        });
+        now.driver().start(() -> spread(now));
+    }
+
+    /** Saves the history, and stops sending it. */
+    public void stop() {
+        Started now = started;
+        if (now != null) {
+            now.driver().stop();
+            now.file().save(history);
+        }
+    }
+
+    /** Records that this node has some classes. Call this before encoding or decoding their values. */
+    public void define(Collection<TypeOutline> outlines) {
+        for (TypeOutline outline : outlines) {
+            define(outline.type(), new Definition(0, outline.type().getSimpleName(), 0, outline.members()));
+        }
+    }
+
+    /** Records that this node has a definition, which comes from the jar of a class. */
+    public void define(Class<?> source, Definition definition) {
+        Started now = started;
+        long code = now == null ? 0 : CodeSources.hash(source);
+        if (now != null && code != 0 && history.addOwn(definition.in(code), now.since())) {
+            now.driver().wake();
+        }
+    }
+
+    /** Returns whether this node has what some work needs. */
+    public boolean has(Definition need) {
+        return history.has(need);
+    }
+
+    /** Returns whether a newer build than this node's has run in the cluster. */
+    public boolean outdated() {
+        return history.newer().isPresent();
+    }
+
+    /** Returns the need for a newer build, if one has run in the cluster; preferably for one with a definition. */
+    public Optional<Definition> newer(Definition named) {
+        return history.newerNamed(named.name()).or(history::newer);
+    }
+
+    /** Like {@link #has}, but also true for a class that a node with the newest build has not used yet. */
+    boolean mayHave(Definition need) {
+        return has(need) || (need.isClass() && !has(new Definition(0, need.name(), 0, List.of())) && !outdated());
+    }
+
+    /**
+     * Runs a decoder. The first value that lacks a certain member waits up to a second for the other nodes.
+     *
+     * @throws Unreadable if the value has a part that only a newer build can read
+     * @throws MalformedValueException if the value does not fit its class, and no newer build is known
+     */
+    public <T extends @Nullable Object> T read(Supplier<T> decoder) {
+        Started now = started;
+        if (now == null) {
+            return decoder.get();
+        }
+        List<String> lost;
+        try (Losses losses = Losses.recordAlsoInJson()) {
+            T value = decoder.get();
+            lost = losses.names();
+            if (lost.isEmpty()) {
+                return value;
+            }
+        } catch (MalformedValueException e) {
+            String problem = Names.shown(String.valueOf(e.getMessage()), 200);
+            refuseIfNewer(now, problem, history::newer);
+            throw e;
+        }
+        lost.forEach(member -> refuseIfNewer(now, member, () -> history.newerWith(member)));
+        // The members were removed. Decoding without a record logs the warning about them.
+        return decoder.get();
+    }
+
+    /** Throws {@link Unreadable} if only a newer build has a class, which is given by its simple name. */
+    public void requireNotNewer(String className) {
+        Started now = started;
+        if (now != null && !history.has(new Definition(0, className, 0, List.of()))) {
+            refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className));
+        }
+    }
+
+    private void refuseIfNewer(Started now, String part, Supplier<Optional<Definition>> newer) {
+        boolean informed = newer.get().isPresent() || askMembers(now, part);
+        Optional<Definition> need = newer.get();
+        if (need.isPresent() || !informed) {
+            throw new Unreadable(need.orElse(MORE_ANSWERS), part);
+        }
+    }
+
+    /** The writer's history may still be on its way. Returns false if too few members have ever answered. */
+    private boolean askMembers(Started now, String part) {
+        MusterNode node = now.node();
+        Long again = doubts.get(part);
+        if (again != null && Waits.left(node.host(), again).isPositive()) {
+            return true;
+        }
+        List<CompletableFuture<?>> answers = others(node).stream()
+                .<CompletableFuture<?>>map(member -> exchange(now, member))
+                .toList();
+        Waits.doneUninterruptibly(
+                node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), ASK);
+        long answered = answers.stream()
+                .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
+                .count();
+        boolean informed = delivered.size() >= answers.size() / 2;
+        if (doubts.size() >= DOUBTS_MAX) {
+            doubts.clear();
+        }
+        if (informed) {
+            doubts.put(part, Waits.deadline(node.host(), answered == answers.size() ? Duration.ofHours(1) : ASK_AGAIN));
+        }
+        return informed;
+    }
+
+    /** Returns the other members that run services. */
+    static List<String> others(MusterNode node) {
+        return node.status().members().stream()
+                .filter(member ->
+                        member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
+                .map(Member::id)
+                .toList();
+    }
+
+    private Duration spread(Started now) {
+        long revision = history.revision();
+        if (revision == 0) {
+            return Driver.IDLE;
+        }
+        List<String> members = others(now.node());
+        delivered.keySet().retainAll(members);
+        sending.values().removeIf(CompletableFuture::isDone);
+        List<String> behind = members.stream()
+                .filter(member -> delivered.getOrDefault(member, 0L) < revision)
+                .toList();
+        behind.forEach(member -> sending.computeIfAbsent(member, idle -> exchange(now, member)));
+        now.file().save(history);
+        return Driver.IDLE;
+    }
+
+    /** Sends this node's history, and merges the member's. A member with an earlier version of Muster has none. */
+    private CompletableFuture<?> exchange(Started now, String member) {
+        long revision = history.revision();
+        byte[] own = HistoryFile.CODEC.encode(history.entries());
+        return now.node().host().system().withCallbacks(() -> now.node()
+                .requests()
+                .send(member, TOPIC, own, ASK)
+                .handle((body, failure) -> {
+                    if (failure == null) {
+                        merge(now, body);
+                    } else if (!isNotServed(failure)) {
+                        throw new CompletionException(failure);
+                    }
+                    delivered.merge(member, revision, Math::max);
+                    if (history.revision() != revision) {
+                        now.driver().wake();
+                    }
+                    return true;
+                }));
+    }
+
+    private static boolean isNotServed(Throwable failure) {
+        return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof RequestException known
+                && known.reason() == RequestException.Reason.NOT_SERVED;
+    }
+
+    private void merge(Started now, byte[] body) {
+        long before = history.revision();
+        history.merge(Objects.requireNonNull(HistoryFile.CODEC.decode(body)));
+        if (history.revision() != before) {
+            now.driver().wake();
+        }
+    }
+}

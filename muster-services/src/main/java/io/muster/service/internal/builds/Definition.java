@@ -1,0 +1,45 @@
+package io.muster.service.internal.builds;
+
+import java.util.List;
+
+/**
+ * What one build knows under a name: a class with its stored members, a workflow with its version, or an entity type
+ * with its methods. It also describes what waiting work needs from a node.
+ *
+ * @param code the hash of the jar that declares it; as a need, 0 means that any code with the definition will do
+ * @param name the simple name of a class, or the kind and name of a workflow or entity type
+ * @param version the version of a workflow, or 0
+ * @param members the stored members or the methods, in order
+ */
+public record Definition(long code, String name, int version, List<String> members) {
+
+    /** Returns the need for a version of a workflow or job. */
+    public static Definition workflow(String name, int version) {
+        return new Definition(0, "workflow " + name, version, List.of());
+    }
+
+    /** Returns the need for methods of an entity type. */
+    public static Definition entity(String name, List<String> methods) {
+        return new Definition(0, "entity " + name, 0, methods);
+    }
+
+    boolean isClass() {
+        return !name.isEmpty() && !name.contains(" ");
+    }
+
+    Definition in(long otherCode) {
+        return new Definition(otherCode, name, version, members);
+    }
+
+    boolean covers(Definition need) {
+        return (need.code != 0 && need.code == code)
+                || (name.equals(need.name) && version >= need.version && members.containsAll(need.members));
+    }
+
+    /** Returns an upper bound of the encoded size. */
+    int weight() {
+        return 80
+                + 3 * name.length()
+                + members.stream().mapToInt(member -> 3 + 3 * member.length()).sum();
+    }
+}
