@@ -23,6 +23,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -119,8 +120,10 @@ class SavedStateTest {
         assertEquals(Journal.tableBytes(original), Journal.tableBytes(restored));
         assertEquals(original.duplicates(), restored.duplicates());
         assertTrue(restores > 20, restores + " restores");
-        for (Applied.Kind kind : Applied.Kind.values()) {
-            assertTrue(kind == Applied.Kind.REJECTED || kinds.getOrDefault(kind, 0) > 5, kinds.toString());
+        // This log has no malformed command and no release.
+        for (Applied.Kind kind : EnumSet.complementOf(
+                EnumSet.of(Applied.Kind.REJECTED, Applied.Kind.PAUSED, Applied.Kind.UNSUPPORTED))) {
+            assertTrue(kinds.getOrDefault(kind, 0) > 5, kinds.toString());
         }
     }
 
