@@ -118,6 +118,11 @@ public final class Unpacker {
         return exact;
     }
 
+    /** Returns whether no byte is left. */
+    public boolean isAtEnd() {
+        return !has(1);
+    }
+
     /** Checks that all input has been read, and throws {@link MalformedValueException} if bytes remain. */
     public void finish() {
         if (has(1)) {

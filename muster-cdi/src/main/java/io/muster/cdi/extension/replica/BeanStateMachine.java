@@ -276,17 +276,19 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
     @Override
     public void load(InputStream from) {
         Unpacker in = new Unpacker(from);
-        long form = in.integer();
+        // An application without replicated beans saves no bytes for its default group.
+        boolean empty = in.isAtEnd();
+        long form = empty ? FORM : in.integer();
         if (form != FORM) {
             throw new IllegalStateException("it has the form " + form + ", this version of muster-cdi reads " + FORM
                     + ". Deploy the version that wrote it");
         }
-        lastTime = Instant.ofEpochMilli(in.integer());
+        lastTime = Instant.ofEpochMilli(empty ? 0 : in.integer());
         // a bean that did not exist then begins empty
         states.values().forEach(BeanState::reset);
         applied.clear();
         migrations.reset();
-        while (!in.nil()) {
+        while (!empty && !in.nil()) {
             String name = in.string();
             BeanState state = states.get(name);
             if (name.equals(COMMANDS)) {
