@@ -13,9 +13,12 @@ import java.lang.reflect.Parameter;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bean classes of a simulated application.
@@ -24,6 +27,7 @@ import java.util.Set;
  * @param classes the classes that discovery would not find, or all classes if discovery is off
  */
 public record Beans(boolean discovery, List<Class<?>> classes) {
+    static final String REPLICATED = "io.muster.cdi.Replicated";
     private static final String ARCHIVE = "META-INF/beans.xml";
 
     public Beans {
@@ -88,21 +92,46 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
      * muster-cdi}.
      */
     private static String nameOf(Class<?> type) {
-        for (Annotation each : type.getAnnotations()) {
-            if (each.annotationType().getName().equals("io.muster.cdi.Replicated")) {
-                try {
-                    String name = String.valueOf(
-                            each.annotationType().getMethod("value").invoke(each));
-                    return name.isEmpty() ? type.getSimpleName() : name;
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException(e);
-                }
-            }
+        // On a method, the annotation has no name.
+        Annotation replicated = findReplicated(type, new HashSet<>());
+        try {
+            String name = replicated == null
+                    ? ""
+                    : String.valueOf(
+                            replicated.annotationType().getMethod("value").invoke(replicated));
+            return name.isEmpty() ? type.getSimpleName() : name;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         }
-        return type.getSimpleName();
     }
 
-    /** Returns whether a class has a bean-defining annotation (CDI 4.0, section 2.5.1). */
+    /** Returns the annotation of a class, or else that of one of its stereotypes. */
+    private static @Nullable Annotation findReplicated(Class<?> type, Set<Class<?>> seen) {
+        return Stream.of(type.getAnnotations())
+                .filter(Beans::isReplicated)
+                .findFirst()
+                .or(() -> Stream.of(type.getAnnotations())
+                        .map(Annotation::annotationType)
+                        .filter(kind -> kind.isAnnotationPresent(Stereotype.class) && seen.add(kind))
+                        .flatMap(kind -> Stream.ofNullable(findReplicated(kind, seen)))
+                        .findFirst())
+                .orElse(null);
+    }
+
+    private static boolean isReplicated(Annotation annotation) {
+        return annotation.annotationType().getName().equals(REPLICATED);
+    }
+
+    /** Returns whether a class declares or inherits a method that makes it a replicated bean. */
+    private static boolean hasReplicatedMethod(Class<?> type) {
+        return Stream.of(type.getDeclaredMethods())
+                        .flatMap(method -> Stream.of(method.getAnnotations()))
+                        .anyMatch(Beans::isReplicated)
+                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                        .anyMatch(Beans::hasReplicatedMethod);
+    }
+
+    /** Returns whether a class has a bean-defining annotation (CDI 4.0, section 2.5.1) or a replicated method. */
     private static boolean isBean(Class<?> type) {
         if (type.isInterface() || !Modifier.isStatic(type.getModifiers())) {
             return false;
@@ -115,7 +144,7 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
                 return true;
             }
         }
-        return false;
+        return !Modifier.isAbstract(type.getModifiers()) && hasReplicatedMethod(type);
     }
 
     /**
