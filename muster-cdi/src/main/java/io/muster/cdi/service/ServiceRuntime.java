@@ -3,10 +3,12 @@ package io.muster.cdi.service;
 import io.muster.ClusterStatus;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.release.OpenWork;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.management.Setting;
 import io.muster.service.management.internal.ManagementApi;
+import io.muster.service.workflow.internal.WorkflowClient;
 import io.muster.spi.BackupTarget;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives producers, interceptors and the management API access to the running services. */
 @ApplicationScoped
-public class ServiceRuntime {
+public class ServiceRuntime implements OpenWork {
     private volatile @Nullable Services services;
     private volatile @Nullable ManagementApi management;
 
@@ -53,6 +55,13 @@ public class ServiceRuntime {
         return running != null && running.runs(Service.WORKFLOWS)
                 ? running.workflows().unready()
                 : Optional.empty();
+    }
+
+    @Override
+    public void replay(OpenWork.Listener listener) {
+        if (services().runs(Service.WORKFLOWS)) {
+            ((WorkflowClient) services().workflows()).replayLocally(listener);
+        }
     }
 
     /** Returns the first relay of this node that makes no progress. */

@@ -27,6 +27,8 @@ import io.muster.service.topic.TopicMessage;
 import io.muster.service.workflow.WorkflowFailedException;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.testing.BackupCheck;
+import io.muster.testing.BackupReport;
 import io.muster.testing.process.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,6 +114,19 @@ class OldServicesTest {
             cluster.awaitLeaders();
             finish(cluster, true);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip"})
+    void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
+        unpack(archive);
+        // Its factory would start a real node instead of the simulated one.
+        ShiftedClock.reset();
+        BackupReport report = BackupCheck.of(root.resolve(ServicesRecorder.BACKUP))
+                .beans(ReleasedStream.Reader.class)
+                .run();
+        assertTrue(report.executions() > 0, report::toString);
+        assertTrue(report.problems().stream().noneMatch(line -> line.startsWith("group 'muster-")), report::toString);
     }
 
     @ParameterizedTest

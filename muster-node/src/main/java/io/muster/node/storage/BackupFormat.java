@@ -3,6 +3,7 @@ package io.muster.node.storage;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.raft.Payload;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -17,7 +18,9 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +111,21 @@ public final class BackupFormat {
      */
     public static Backup verify(InputStream in, BackupKeys keys) {
         return read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {});
+    }
+
+    /**
+     * Passes each group's snapshot to {@code reader}, and holds only one in memory. The checksum comes last, so {@link
+     * #verify(InputStream, BackupKeys)} the backup first.
+     */
+    public static void forEachSnapshot(InputStream in, BackupKeys keys, BiConsumer<Backup.Part, List<Payload>> reader) {
+        List<Payload> chunks = new ArrayList<>();
+        read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {
+            chunks.add(Payload.wrap(chunk));
+            if (last) {
+                reader.accept(part, List.copyOf(chunks));
+                chunks.clear();
+            }
+        });
     }
 
     /**

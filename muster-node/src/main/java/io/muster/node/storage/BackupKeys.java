@@ -16,7 +16,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** The keys of encrypted backups. The first key encrypts new backups; all keys are tried for decryption. */
 public final class BackupKeys {
-    static final BackupKeys NONE = new BackupKeys(List.of());
+    /** Decrypts no backup. */
+    public static final BackupKeys NONE = new BackupKeys(List.of());
+
     static final String KEY = StorageKeys.BACKUP_KEY_FILE.name();
     private static final int FILE_BYTES_MAX = 64 << 10;
     private static final String HMAC = "HmacSHA256";

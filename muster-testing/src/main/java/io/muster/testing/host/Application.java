@@ -28,15 +28,16 @@ final class Application {
         this.container = container;
     }
 
-    static Application boot(Machine machine, Beans beans, Map<String, String> keys) {
+    static Application boot(Machine machine, Beans beans, Map<String, String> keys, Extension... extensions) {
         ClassLoader common = Thread.currentThread().getContextClassLoader();
         ClassLoader loader = new ApplicationLoader(common);
         Settings settings = Settings.of(loader, common, keys, beans::isPassedToNode);
         try {
             SeContainer container = within(
                     loader,
-                    () -> SimNodeFactory.on(
-                            machine::start, () -> initializer(beans, loader).initialize()));
+                    () -> SimNodeFactory.on(machine::start, () -> initializer(beans, loader)
+                            .addExtensions(extensions)
+                            .initialize()));
             return new Application(loader, settings, container);
         } catch (RuntimeException | Error e) {
             settings.close();

@@ -8,6 +8,7 @@ import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimHost;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
+import jakarta.enterprise.inject.spi.Extension;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class Machine {
     private final Map<String, String> keys;
     private @Nullable Application application;
     private @Nullable WatchedNode watched;
+    private Map<String, CommandHandler> unwatched = Map.of();
     private int starts;
 
     /**
@@ -42,13 +44,13 @@ public final class Machine {
         return node;
     }
 
-    /** Starts the application from the data on the simulated disk. */
-    public void boot() {
+    /** Starts the application from the data on the simulated disk, with further CDI extensions. */
+    public void boot(Extension... extensions) {
         if (application != null) {
             throw new IllegalStateException(node.name() + " is already running");
         }
         starts++;
-        application = Application.boot(this, beans, keys);
+        application = Application.boot(this, beans, keys, extensions);
     }
 
     /** Returns a bean reference that is valid until the application stops. */
@@ -93,6 +95,7 @@ public final class Machine {
 
     /** Starts the node. The application's container calls this method through {@link SimNodeFactory}. */
     RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema) {
+        unwatched = Map.copyOf(groups);
         String incarnation = starts == 1 ? node.name() : node.name() + " (start " + starts + ")";
         Map<String, WatchedHandler> replicas = new LinkedHashMap<>();
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
@@ -105,5 +108,10 @@ public final class Machine {
         WatchedNode shown = new WatchedNode(node, started, replicas, monitor);
         watched = shown;
         return shown;
+    }
+
+    /** Returns the handlers of the groups as the application last started them. */
+    Map<String, CommandHandler> handlers() {
+        return unwatched;
     }
 }

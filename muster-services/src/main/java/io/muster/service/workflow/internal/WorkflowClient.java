@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.CallInterruptedException;
 import io.muster.Host;
+import io.muster.release.OpenWork;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
@@ -187,6 +188,11 @@ public final class WorkflowClient implements Workflows {
     @Override
     public List<WorkflowMismatch> verify() {
         return engine().verify();
+    }
+
+    /** Replays the open executions that this node's replicas hold, without effects and without a leader. */
+    public void replayLocally(OpenWork.Listener listener) {
+        engine().replayLocally(listener);
     }
 
     @Override

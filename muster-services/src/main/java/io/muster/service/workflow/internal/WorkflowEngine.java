@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.codec.Added;
+import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.StartOptions;
@@ -215,6 +216,9 @@ public interface WorkflowEngine {
 
     /** Replays the open executions without effects, and returns those that do not match or draw a warning. */
     List<WorkflowMismatch> verify();
+
+    /** Replays the open executions that this node's replicas hold, without effects and without a leader. */
+    default void replayLocally(OpenWork.Listener listener) {}
 
     /** Returns why this node must not report that it is ready, or empty. */
     Optional<String> unready();

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
+import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
@@ -436,6 +437,11 @@ final class JournalEngine implements WorkflowEngine {
     @Override
     public List<WorkflowMismatch> verify() {
         return verifier.verify();
+    }
+
+    @Override
+    public void replayLocally(OpenWork.Listener listener) {
+        shards().forEach(shard -> verifier.replayLocally(client, shard, listener));
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.release.OpenWork;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowState;
@@ -149,13 +151,38 @@ final class Verifier {
     Optional<WorkflowMismatch> verify(ExportedHistory history) {
         RunKey key = history.key();
         Execution run = history.copy().execution();
-        WorkflowType type = engine.catalog().workflow(key.type());
-        String difference =
-                type != null && type.options().version() < run.origin().spec().version()
-                        ? "the history has version " + run.origin().spec().version() + ", and the code is older"
-                        : replay(key, history.copy());
-        return Optional.ofNullable(difference)
+        return Optional.ofNullable(replayStrictly(key, history.copy()))
                 .map(text -> new WorkflowMismatch(key.type(), key.key(), run.state(), text));
+    }
+
+    /** Reports each open execution in this node's replica of a shard. Needs no leader. */
+    void replayLocally(PartClient<JournalState, ?, ?> client, ShardId shard, OpenWork.Listener listener) {
+        JournalQueries.States open =
+                new JournalQueries.States(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED));
+        for (RunKey key :
+                client.peek(shard, JournalQueries.KEYS, open).orElseThrow().keys()) {
+            JournalTables.Copy copy =
+                    client.peek(shard, JournalQueries.COPY, key).orElseThrow();
+            String difference = replayStrictly(key, copy);
+            if (difference == null) {
+                listener.replayed();
+            } else if (difference.startsWith(WorkflowMismatch.WARNING)) {
+                listener.warning(key.type(), key.key(), difference.substring(WorkflowMismatch.WARNING.length()));
+            } else if (copy.execution().state() == WorkflowState.PARKED) {
+                listener.warning(key.type(), key.key(), "it is parked already, and stays so: " + difference);
+            } else {
+                listener.failed(key.type(), key.key(), difference);
+            }
+        }
+    }
+
+    /** Like {@link #replay}, but code that is older than the execution is a difference too. */
+    private @Nullable String replayStrictly(RunKey key, JournalTables.Copy copy) {
+        WorkflowType type = engine.catalog().workflow(key.type());
+        int version = copy.execution().origin().spec().version();
+        return type != null && type.options().version() < version
+                ? "the history has version " + version + ", and the code is older"
+                : replay(key, copy);
     }
 
     private @Nullable String replay(RunKey key, JournalTables.Copy copy) {
