@@ -22,14 +22,17 @@ final class HistoryFile {
 
     static final TypeCodec<BuildHistory.Entries> CODEC = ServiceCodecs.of(BuildHistory.Entries.class);
 
+    /** The simulator names directories below this one. Its nodes must not share real files between runs. */
+    private static final Path SIMULATED = Path.of("/simulated");
+
     private final @Nullable Path file;
     private long saved;
     private boolean warned;
 
     HistoryFile(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
-        // A simulated node has no files, whatever directory its configuration names.
-        boolean real = directory != null && Files.exists(directory.resolve("node.id"));
+        boolean real =
+                directory != null && !directory.startsWith(SIMULATED) && Files.exists(directory.resolve("node.id"));
         file = directory != null && real ? directory.resolve("builds.state") : null;
     }
 
