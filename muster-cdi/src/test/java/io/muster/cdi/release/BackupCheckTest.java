@@ -160,6 +160,17 @@ class BackupCheckTest {
     }
 
     @Test
+    void anArgumentThatWouldLoseAValueFailsUnlessThatIsDropped() {
+        Path labels = backup(
+                "labels",
+                Map.of("muster.shards", "1"),
+                cluster -> cluster.on(1, Shipping.Labels.class).later(new Shipping.Labels.Label("a", "fragile")),
+                Shipping.Labels.class);
+        assertProblems(check(labels, Shipping.ShortLabels.class), "execution job:print/a: .*note.*@Dropped");
+        assertProblems(check(labels, Shipping.TidiedLabels.class));
+    }
+
+    @Test
     void theFirstReplicatedBeanMayJoinAnyGroup() {
         assertProblems(check(encrypted, Ship.class, Outside.class, Reminders.class, Profiles.class));
         assertProblems(check(encrypted, Ship.class, Outside.class, Reminders.class, Elsewhere.class));

@@ -1,5 +1,6 @@
 package io.muster.cdi.release;
 
+import io.muster.Dropped;
 import io.muster.cdi.Activity;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.Job;
@@ -119,6 +120,44 @@ final class Shipping {
         @Job(name = "remind")
         public void remind(long order) {
             EFFECTS.add("remind " + order);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Labels {
+        public record Label(String order, String note) {}
+
+        @Inject
+        Jobs jobs;
+
+        @Job(name = "print")
+        public void print(Label label) {
+            EFFECTS.add("print " + label);
+        }
+
+        public void later(Label label) {
+            jobs.of(Labels::print).enqueue(label.order(), label, StartOptions.DEFAULT.withDelay(Duration.ofDays(1)));
+        }
+    }
+
+    @ApplicationScoped
+    public static class ShortLabels {
+        public record ShortLabel(String order) {}
+
+        @Job(name = "print")
+        public void print(ShortLabel label) {
+            EFFECTS.add("print " + label);
+        }
+    }
+
+    @ApplicationScoped
+    public static class TidiedLabels {
+        @Dropped("note")
+        public record TidiedLabel(String order) {}
+
+        @Job(name = "print")
+        public void print(TidiedLabel label) {
+            EFFECTS.add("print " + label);
         }
     }
 }

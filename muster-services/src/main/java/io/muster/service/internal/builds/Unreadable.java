@@ -25,6 +25,11 @@ public final class Unreadable extends ServiceException {
         return need;
     }
 
+    /** Returns the member that would be lost, or why the value cannot be decoded. */
+    public String part() {
+        return part;
+    }
+
     /** Returns what the work waits for, as a phrase. */
     public String lacking() {
         return "a newer build that can read its data (" + part + ")";

@@ -14,6 +14,7 @@ final class DrySteps extends ReplaySteps {
     private final JournalTables.Copy journal;
 
     private @Nullable String warning;
+    private @Nullable String unreadablePart;
 
     DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
         super(workflow, key, journal.execution());
@@ -24,6 +25,12 @@ final class DrySteps extends ReplaySteps {
     @Nullable
     String warning() {
         return warning;
+    }
+
+    /** Returns the stored data at which the replay has stopped because the code cannot read it whole, or null. */
+    @Nullable
+    String unreadablePart() {
+        return unreadablePart;
     }
 
     @Override
@@ -130,6 +137,7 @@ final class DrySteps extends ReplaySteps {
     /** Such a run waits for another leader, and is never parked here. */
     @Override
     public Error stall(Unreadable data) {
+        unreadablePart = data.part();
         return suspend();
     }
 }

@@ -139,7 +139,7 @@ final class Verifier {
                     shard, Consistency.LINEARIZABLE, JournalQueries.KEYS, new JournalQueries.States(states));
             for (RunKey key : Objects.requireNonNull(open).keys()) {
                 JournalTables.Copy copy = engine.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
-                String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy);
+                String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, false);
                 if (copy != null && difference != null) {
                     report.accept(new WorkflowMismatch(
                             key.type(), key.key(), copy.execution().state(), difference));
@@ -176,16 +176,16 @@ final class Verifier {
         }
     }
 
-    /** Like {@link #replay}, but code that is older than the execution is a difference too. */
+    /** Like {@link #replay}, but what would wait for another build is a difference too. */
     private @Nullable String replayStrictly(RunKey key, JournalTables.Copy copy) {
         WorkflowType type = engine.catalog().workflow(key.type());
         int version = copy.execution().origin().spec().version();
         return type != null && type.options().version() < version
                 ? "the history has version " + version + ", and the code is older"
-                : replay(key, copy);
+                : replay(key, copy, true);
     }
 
-    private @Nullable String replay(RunKey key, JournalTables.Copy copy) {
+    private @Nullable String replay(RunKey key, JournalTables.Copy copy, boolean strict) {
         WorkflowType type = engine.catalog().workflow(key.type());
         if (type == null) {
             return "this node has no workflow named '" + key.type() + "'";
@@ -198,6 +198,10 @@ final class Verifier {
             DrySteps steps = new DrySteps(type, key, copy);
             if (steps.replay(host) instanceof Ending.Parked parked) {
                 return parked.reason();
+            }
+            if (strict && steps.unreadablePart() != null) {
+                return "the code cannot read its stored data whole (" + steps.unreadablePart()
+                        + "). Keep the type as it was, or name a removed field in @Dropped";
             }
             String warning = steps.warning();
             if (warning == null) {
