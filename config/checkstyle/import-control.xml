@@ -157,7 +157,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="divergence">
-      <allow pkg="io.muster.node.(env|peer|divergence)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|storage|divergence)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="state">

@@ -66,6 +66,14 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} has no active release, so its writes must not change. See MUSTER-0613 in the log."
 
+      - alert: MusterValuesDiscarded
+        expr: muster_values_discarded > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has loaded group {{ $labels.group }} without some stored values. See MUSTER-0622."
+
       - alert: MusterUnknownOutcomes
         expr: increase(muster_outcome_unknown_total[5m]) > 0
         for: 10m

@@ -13,6 +13,8 @@ tests:
         values: 1x30
       - series: 'muster_replayed_write{job="stock",instance="n1"}'
         values: 1x30
+      - series: 'muster_values_discarded{job="stock",instance="n1"}'
+        values: 1x30
       - series: 'muster_diverged{job="stock",instance="n1"}'
         values: 1x30
       - series: 'muster_outcome_unknown_total{job="stock",instance="n1"}'
@@ -55,6 +57,7 @@ tests:
           - {labels: '{alertname="MusterReleaseWaiting"}', value: 1}
           - {labels: '{alertname="MusterSwitchPending"}', value: 1}
           - {labels: '{alertname="MusterReleaseNotInForce"}', value: 1}
+          - {labels: '{alertname="MusterValuesDiscarded"}', value: 1}
           - {labels: '{alertname="MusterUnknownOutcomes"}', value: 1}
           - {labels: '{alertname="MusterApplyLag"}', value: 1}
           - {labels: '{alertname="MusterSlowFsync"}', value: 1}

@@ -2,11 +2,13 @@ package io.muster.codec;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,10 @@ public final class LiveState {
     private final Object instance;
     private final @Nullable Object[] initial;
     private final byte[] blank;
+
+    // What the last read has found.
+    private final Set<String> lost = new TreeSet<>();
+    private final Set<String> absent = new TreeSet<>();
 
     LiveState(List<StateField> fields, Object instance, RemovedMembers removed) {
         this.fields = fields;
@@ -107,6 +113,17 @@ public final class LiveState {
     /** Restores the initial state of the object. */
     public void reset() {
         fill(new Unpacker(blank));
+        fields.forEach(field -> absent.add(field.names().current()));
+    }
+
+    /** Returns the names of the stored fields whose values the last {@link #read} has left out. */
+    public Set<String> lostFields() {
+        return Collections.unmodifiableSet(lost);
+    }
+
+    /** Returns the names of the fields that no stored value has filled since the last {@link #reset}. */
+    public Set<String> absentFields() {
+        return Collections.unmodifiableSet(absent);
     }
 
     private void fill(Unpacker in) {
@@ -114,15 +131,17 @@ public final class LiveState {
         if (new HashSet<>(ids).size() < ids.size()) {
             throw in.malformed("a field occurs twice: " + ids);
         }
+        lost.clear();
         in.beExact();
         int[] places = places(ids);
         checkComplete(in, ids, places);
         for (int i = 0; i < places.length; i++) {
             int place = places[i];
-            if (place == NONE) {
-                removed.skip(in, removedName(ids.get(i)));
-            } else {
+            if (place != NONE) {
                 fields.get(place).read(in, instance, initial[place]);
+                absent.remove(fields.get(place).names().current());
+            } else if (removed.skip(in, removedName(ids.get(i)))) {
+                lost.add(name(ids.get(i)));
             }
         }
     }

@@ -32,6 +32,7 @@ public final class Losses implements AutoCloseable {
     private final boolean acceptsRenames;
     private boolean inspectsJson;
     private final TreeSet<String> names = new TreeSet<>();
+    private boolean warns;
 
     private Losses(boolean acceptsRenames) {
         this.acceptsRenames = acceptsRenames;
@@ -62,6 +63,17 @@ public final class Losses implements AutoCloseable {
 
     boolean inspectsJson() {
         return inspectsJson;
+    }
+
+    /** Starts to record, and leaves decoding as it is otherwise, including its warnings. */
+    public static Losses observe() {
+        Losses losses = new Losses(false);
+        losses.warns = true;
+        return open(losses);
+    }
+
+    boolean warns() {
+        return warns;
     }
 
     private static Losses open(Losses losses) {

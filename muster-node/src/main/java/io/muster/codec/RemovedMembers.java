@@ -52,14 +52,19 @@ final class RemovedMembers {
     }
 
     /**
-     * Skips the value of a stored field that the class lacks, and reports it to {@link Losses} unless it is dropped.
+     * Skips the value of a stored field that the class lacks. Reports it to {@link Losses} and returns true, unless it
+     * is empty or dropped.
      */
-    void skip(Unpacker in, String name) {
-        if (dropped.contains(name) || Losses.current() == null) {
-            in.skip();
-        } else {
-            Losses.skip(in, owner + "." + printable(name));
+    boolean skip(Unpacker in, String name) {
+        if (Losses.skipsEmpty(in)) {
+            return false;
         }
+        in.skip();
+        boolean lost = !dropped.contains(name);
+        if (lost && Losses.current() != null) {
+            Losses.add(owner + "." + printable(name));
+        }
+        return lost;
     }
 
     /**
@@ -80,7 +85,7 @@ final class RemovedMembers {
                     + ". To discard its values, add @Dropped(\"" + first + "\") to " + owner);
         }
         for (String name : unknown) {
-            if (losses == null && warned.size() < NAMES_MAX && warned.add(name)) {
+            if ((losses == null || losses.warns()) && warned.size() < NAMES_MAX && warned.add(name)) {
                 LOG.log(
                         Logger.Level.WARNING,
                         "the stored data has " + name + ", which " + owner + " lacks; its values are discarded. If"

@@ -118,6 +118,7 @@ final class FileWatch {
 
     private static boolean isPermanent(Path path) {
         String name = path.toString();
-        return !name.endsWith(".tmp") && !name.endsWith(".part") && !name.endsWith(".bad");
+        // An operator deletes a kept backup while the node runs.
+        return !name.endsWith(".backup") && !name.endsWith(".tmp") && !name.endsWith(".part") && !name.endsWith(".bad");
     }
 }

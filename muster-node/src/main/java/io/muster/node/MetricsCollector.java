@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.muster.Administration.ReleaseStatus;
 import io.muster.log.LogStats;
+import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
@@ -94,6 +95,8 @@ final class MetricsCollector {
             addWrites(values, "muster_forked_write", name, detector.forkedWrites());
             addWrites(values, "muster_replayed_write", name, detector.replay().writes());
         }
+        DiscardedValues discarded = detector == null ? null : detector.discarded();
+        values.put("muster_values_discarded" + label, discarded == null || discarded.warning() == null ? 0L : 1L);
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(
                 "muster_commands_deduplicated_total" + label, localGroup.state().duplicates());

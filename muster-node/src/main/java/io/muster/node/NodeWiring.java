@@ -42,6 +42,7 @@ import io.muster.node.state.SnapshotScheduler;
 import io.muster.node.storage.DiskSpaceMonitor;
 import io.muster.node.storage.ForcedRecovery;
 import io.muster.node.storage.GroupIds;
+import io.muster.node.storage.KeptSnapshots;
 import io.muster.node.storage.LogMaintenance;
 import io.muster.node.storage.LogWriter;
 import io.muster.node.storage.NodeStorage;
@@ -135,7 +136,7 @@ final class NodeWiring {
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
         GroupFactory factory = new GroupFactory(
-                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view, builds);
+                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view, builds, new KeptSnapshots(storage.files(), config.node(), environment.clock()));
         Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();

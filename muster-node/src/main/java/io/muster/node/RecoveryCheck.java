@@ -9,17 +9,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Fails the start of a node if the application has renamed a stored field or method without {@code @Formerly}.
+ * Fails the start of a node if the application lacks a stored bean or write, has moved a field to another bean, or has renamed something without {@code @Formerly}.
  *
  * <p>Recovery runs on the applier, and a large state takes long. The start therefore waits only briefly; a later
  * finding halts the node with the same message.
  */
 final class RecoveryCheck {
-    /**
-     * The advice that the decoder puts in its error message when stored data names a field or method that may have been
-     * renamed. Startup looks for this text to recognize such a recovery failure.
-     */
-    private static final String RENAME_REMEDY = "add @Formerly(";
+    /** The texts by which the failure of a recovery shows that the application does not fit its stored data. */
+    private static final List<String> MISMATCHES = List.of(
+            "add @Formerly(", "which this build does not know", "it contains a bean ", " may have moved to ");
 
     private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
@@ -42,7 +40,7 @@ final class RecoveryCheck {
                 status = node.glance(group);
             }
             String failure = status.failure();
-            if (failure != null && failure.contains(RENAME_REMEDY)) {
+            if (failure != null && MISMATCHES.stream().anyMatch(failure::contains)) {
                 node.close();
                 throw new DeploymentRejectedException(List.of(failure));
             }

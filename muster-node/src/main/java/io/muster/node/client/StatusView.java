@@ -5,6 +5,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.duty.Worker;
+import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeThreads;
@@ -209,6 +210,8 @@ public final class StatusView {
         DivergenceDetector detector = state.detector();
         if (detector != null) {
             warning = joined(warning, detector.replay().warning());
+            DiscardedValues discarded = detector.discarded();
+            warning = joined(warning, discarded == null ? null : discarded.warning());
         }
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
                 ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"

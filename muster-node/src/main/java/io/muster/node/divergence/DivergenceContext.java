@@ -6,6 +6,7 @@ import io.muster.node.env.NodeMetrics;
 import io.muster.raft.Payload;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the divergence checks of one group need from their node.
@@ -14,6 +15,7 @@ import java.util.function.LongSupplier;
  * @param sender sends a message to a peer; the message may be lost
  * @param nanoTime the monotonic clock
  * @param leader returns the key of the leader, or 0 if none is known
+ * @param discarded null unless the group is an application's and its build is known
  */
 public record DivergenceContext(
         String group,
@@ -23,7 +25,8 @@ public record DivergenceContext(
         NodeMetrics metrics,
         LongSupplier nanoTime,
         LongSupplier leader,
-        BuildHistory builds) {
+        BuildHistory builds,
+ @Nullable DiscardedValues discarded) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
     private static final long TRANSFER_BYTES_MAX = 1 << 30;
 

@@ -100,6 +100,11 @@ public final class DivergenceDetector {
         return replay;
     }
 
+    /** Returns the record of stored values that this build has left out, or null if the group has none. */
+    public @Nullable DiscardedValues discarded() {
+        return context.discarded();
+    }
+
     private boolean repairs() {
         return context.config().divergence() == MusterConfig.Divergence.REPAIR;
     }
@@ -191,6 +196,10 @@ public final class DivergenceDetector {
      * @param groups the number of groups whose entries are applied on the same thread
      */
     public boolean tick(int groups) {
+        DiscardedValues discarded = discarded();
+        if (discarded != null) {
+            discarded.tick();
+        }
         if (!state.isComparable()) {
             return false;
         }

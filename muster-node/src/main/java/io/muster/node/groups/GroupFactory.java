@@ -15,6 +15,7 @@ import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
 import io.muster.node.divergence.BuildHistory;
 import io.muster.node.divergence.BuildsFile;
+import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
@@ -29,6 +30,7 @@ import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
 import io.muster.node.state.WitnessState;
 import io.muster.node.storage.GroupIds;
+import io.muster.node.storage.KeptSnapshots;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
@@ -60,7 +62,8 @@ public record GroupFactory(
         NodePorts node,
         NodeLoop loop,
         StatusView view,
-        BuildsFile builds) {
+        BuildsFile builds,
+ KeptSnapshots kept) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -84,7 +87,7 @@ public record GroupFactory(
         }
         AtomicReference<@Nullable GroupDriver> made = new AtomicReference<>();
         if (!stateless && environment.comparesReplicas()) {
-            state.compareWithPeers(divergenceContext(name, id, history(id, handler, restored), made));
+            state.compareWithPeers(divergenceContext(name, id, handler, restored, made));
         }
         long replayed = restored.terms().lastIndex();
         state.tracer()
@@ -154,7 +157,7 @@ public record GroupFactory(
     }
 
     private DivergenceContext divergenceContext(
-            String name, int id, BuildHistory history, AtomicReference<@Nullable GroupDriver> driver) {
+            String name, int id, CommandHandler handler, Restored restored, AtomicReference<@Nullable GroupDriver> driver) {
         return new DivergenceContext(
                 name,
                 config(),
@@ -166,7 +169,8 @@ public record GroupFactory(
                     GroupDriver made = driver.get();
                     return made == null ? 0 : made.snapshot().status().leader();
                 },
-                history);
+                history(id, handler, restored),
+ ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept));
     }
 
     private BuildHistory history(int id, CommandHandler handler, Restored restored) {

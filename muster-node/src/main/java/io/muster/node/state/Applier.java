@@ -1,6 +1,7 @@
 package io.muster.node.state;
 
 import io.muster.apply.Applied;
+import io.muster.codec.Losses;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
@@ -9,6 +10,8 @@ import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
+import io.muster.node.divergence.DiscardedValues;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.AnswerRunner;
 import io.muster.node.env.ContainerContext;
 import io.muster.node.env.NodeMetrics;
@@ -188,8 +191,18 @@ public final class Applier implements Duty {
                             "the snapshot of group " + group + " at " + gone.last() + " is gone"));
             found = store.read(group, mark.last());
         }
-        try (SnapshotReader reader = found.get()) {
+        DiscardedValues discarded = discarded(state);
+        try (SnapshotReader reader = found.get();
+                Losses losses = discarded == null ? null : Losses.observe()) {
             state.restore(mark, applyProgress.with(reader));
+            if (discarded != null && losses != null && !losses.names().isEmpty()) {
+                // If a newer snapshot from a peer has replaced this one, that one is loaded and kept next.
+                try (SnapshotReader again = store.read(group, mark.last()).orElse(null)) {
+                    if (again != null) {
+                        discarded.onSnapshot(again, losses.names());
+                    }
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -206,7 +219,7 @@ public final class Applier implements Duty {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
         long began = applyProgress.now();
-        Applied[] results = task.state.apply(fresh, applyProgress::recordProgress);
+        Applied[] results = applyAndObserve(task.state, fresh);
         metrics.telemetry().apply().record(applyProgress.now() - began);
         metrics.applied(results.length);
         List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);
@@ -284,5 +297,23 @@ public final class Applier implements Duty {
         long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
         long usual = snapshotWaits ? SNAPSHOT_POLL_NANOS : Math.min(longest, snapshots.intervalNanos());
         wakeSignal.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
+    }
+
+    /** Applies entries, and reports the values of their commands for which this build has no field. */
+    private Applied[] applyAndObserve(GroupStateMachine state, List<Entry> entries) {
+        DiscardedValues discarded = discarded(state);
+        if (discarded == null) {
+            return state.apply(entries, applyProgress::recordProgress);
+        }
+        try (Losses losses = Losses.observe()) {
+            Applied[] results = state.apply(entries, applyProgress::recordProgress);
+            discarded.onWrites(losses.names());
+            return results;
+        }
+    }
+
+    private static @Nullable DiscardedValues discarded(GroupStateMachine state) {
+        DivergenceDetector detector = state.detector();
+        return detector == null ? null : detector.discarded();
     }
 }

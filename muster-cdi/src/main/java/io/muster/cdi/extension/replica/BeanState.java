@@ -10,6 +10,7 @@ import io.muster.codec.Losses;
 import io.muster.codec.Packer;
 import io.muster.codec.Parts;
 import io.muster.codec.Unpacker;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,23 @@ final class BeanState {
         } else if (form == WITH_PARTS && !in.nil()) {
             throw new IllegalStateException("bean " + name + " contains data written by a @Snapshot method, but this"
                     + " build has no @Restore that reads it: deploy one that does");
+        }
+    }
+
+    /**
+     * Refuses the state that was just read if this bean has lost a field that is new in another bean.
+     *
+     * @throws IllegalStateException if the field may have moved
+     */
+    void checkNotMoved(Collection<BeanState> beans) {
+        for (String field : fields.lostFields()) {
+            for (BeanState other : beans) {
+                if (other.fields.absentFields().contains(field)) {
+                    throw new IllegalStateException("the stored field " + name + "." + field + " may have moved to "
+                            + other.name + ", which would begin without its values. Keep the field and move them with"
+                            + " @Migrate. To discard them, add @Dropped(\"" + field + "\") to " + name);
+                }
+            }
         }
     }
 

@@ -312,6 +312,9 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
             state.read(in);
         }
         in.finish();
+        if (!adopting) {
+            states.values().forEach(state -> state.checkNotMoved(states.values()));
+        }
         events.loaded();
     }
 
