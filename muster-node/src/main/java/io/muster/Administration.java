@@ -129,6 +129,21 @@ public interface Administration {
     void stepDown(String group, Duration timeout);
 
     /**
+     * Replaces the state of all other replicas of a group with that of one replica, and saves it in a snapshot on each.
+     * Use it when replicas have diverged and are not repaired automatically. Writes continue meanwhile. The other
+     * states are lost for good. A call that has failed can be repeated.
+     *
+     * @param group the name of the group
+     * @param id the node whose state is right
+     * @param timeout the maximum time to wait
+     * @throws ServiceException if the node has no replica, a replica cannot be reached or runs another build, or the
+     *     time runs out
+     */
+    default void adoptState(String group, String id, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot adopt a state");
+    }
+
+    /**
      * Creates a group on all members, including those that are down or join later. Does nothing if a group with the
      * same name and kind exists. Reusing the name of a deleted group creates a new, empty group.
      *

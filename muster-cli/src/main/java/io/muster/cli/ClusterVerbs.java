@@ -144,6 +144,16 @@ class ClusterVerbs extends OfflineVerbs {
                 first, () -> first.forEach((name, index) -> output.line("the log of " + name + " begins at " + index)));
     }
 
+    @Command(name = "adopt", description = "Replaces the state of a group's other replicas with that of one node.")
+    void adopt(
+            @Option(names = "--from", paramLabel = "NODE", required = true, description = "The node that is right.")
+                    String from,
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
+                    String group) {
+        output.change("all replicas have the state of " + from, () -> client().nodeOperations()
+                .adoptState(group, from));
+    }
+
     @Command(name = "entries", description = "Prints entries of a running node's log, each as a line of JSON.")
     void entries(
             @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable

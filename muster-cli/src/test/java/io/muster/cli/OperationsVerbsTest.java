@@ -57,6 +57,18 @@ class OperationsVerbsTest {
     }
 
     @Test
+    void anAdministratorChoosesTheStateOfAGroup() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, "n1")) {
+            cluster.start("n1").add("pear", 7);
+            cluster.awaitReady();
+            assertTrue(cluster.muster("adopt", "--from", "n1").contains("all replicas have the state of n1"));
+            assertEquals("{\"Sum.total\":7}", cluster.muster("state").strip());
+            cluster.muster(MusterCli.DENIED, "adopt", "--from", "n1", "--token", TestNode.MONITOR);
+            cluster.muster(MusterCli.USAGE, "adopt");
+        }
+    }
+
+    @Test
     void anEncryptedBackupRestoresOnlyWithItsKey() throws IOException {
         String key = Files.writeString(directory.resolve("key"), "k".repeat(64) + "\n")
                 .toString();

@@ -73,8 +73,15 @@ final class Administrator implements Administration {
     private final ShardMover mover;
     private final RemoteSnapshots snapshots;
     private final OperationalEvents events;
+    private final StateAdoption adoption;
 
-    Administrator(NodeComponents parts, Mailbox<Request> loop, ShardMover mover, RemoteSnapshots snapshots) {
+    Administrator(
+            NodeComponents parts,
+            Mailbox<Request> loop,
+            ShardMover mover,
+            RemoteSnapshots snapshots,
+            StateAdoption adoption) {
+        this.adoption = adoption;
         this.mover = mover;
         this.snapshots = snapshots;
         this.parts = parts;
@@ -102,6 +109,11 @@ final class Administrator implements Administration {
     @Override
     public void snapshot(String group, Duration timeout) {
         new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).snapshot(group);
+    }
+
+    @Override
+    public void adoptState(String group, String id, Duration timeout) {
+        adoption.adopt(group, id, timeout);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class LocalSnapshot implements GroupSnapshot {
             throw refused(name(), reason + ". Make the state savable, or copy the data directory of a stopped node");
         }
         if (group.state().isDiverged()) {
-            throw refused(name(), "this replica differs from the majority. Call another member");
+            throw refused(name(), "this replica differs from the others. Call another member");
         }
     }
 

@@ -16,6 +16,7 @@ import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
@@ -63,7 +64,7 @@ final class NodeRuntime implements RunningNode {
 
     NodeRuntime(
             NodeComponents parts,
-            Mailbox<Request> loop,
+            NodeLoop nodeLoop,
             Requests requests,
             MetricsCollector metrics,
             Host host,
@@ -74,11 +75,13 @@ final class NodeRuntime implements RunningNode {
         this.host = host;
         this.parts = parts;
         this.metrics = metrics;
-        this.loop = loop;
+        this.loop = nodeLoop.requests();
+        StateAdoption adoption = new StateAdoption(parts, nodeLoop, requests, host).serve();
         WritePauses pauses = new WritePauses(parts, loop);
         new SnapshotLender(parts, loop, host, pauses).serve(requests);
         RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
-        this.administration = new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots);
+        this.administration =
+                new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots, adoption);
         this.health = parts.health();
         parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);

@@ -136,21 +136,19 @@ final class NodeWiring {
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
         GroupFactory factory = new GroupFactory(
-                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view, builds, new KeptSnapshots(storage.files(), config.node(), environment.clock()));
-        Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
-        for (Map.Entry<String, Integer> group : ids.entrySet()) {
-            String name = group.getKey();
-            LocalGroup localGroup = factory.make(
-                    name,
-                    group.getValue(),
-                    application.handlers.getOrDefault(name, CommandHandler.NONE),
-                    storage.restored(group.getValue()),
-                    new GroupLifetime(name),
-                    Objects.requireNonNull(shared.watches.get(name)));
-            loop.add(localGroup.driver());
-            localGroups.put(name, localGroup);
-        }
-        builds.save();
+                ids.size(),
+                clock,
+                admission,
+                shared.events,
+                environment,
+                random,
+                health,
+                context,
+                loop,
+                view,
+                builds,
+                new KeptSnapshots(storage.files(), config.node(), environment.clock()));
+        Map<String, LocalGroup> localGroups = staticGroups(factory, storage, ids);
         GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
         NodeComponents parts = new NodeComponents(
                 config,
@@ -174,12 +172,31 @@ final class NodeWiring {
         ShardDirectory directory = ShardDirectory.open(factory, table, shared.requests, storage);
         supervisor.begin(parts, reconciler(factory, table, storage), directory);
         MetricsCollector metrics = new MetricsCollector(parts, transport, context, shared.network);
-        RunningNode node = new NodeRuntime(
-                parts, loop.requests(), shared.requests, metrics, shared.host, directory, shared.network);
+        RunningNode node =
+                new NodeRuntime(parts, loop, shared.requests, metrics, shared.host, directory, shared.network);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         parts.releases().start();
         return node;
+    }
+
+    /** Creates the static groups, and records their builds before any of them applies an entry. */
+    private Map<String, LocalGroup> staticGroups(GroupFactory factory, NodeStorage storage, Map<String, Integer> ids) {
+        Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
+        for (Map.Entry<String, Integer> group : ids.entrySet()) {
+            String name = group.getKey();
+            LocalGroup localGroup = factory.make(
+                    name,
+                    group.getValue(),
+                    application.handlers.getOrDefault(name, CommandHandler.NONE),
+                    storage.restored(group.getValue()),
+                    new GroupLifetime(name),
+                    Objects.requireNonNull(shared.watches.get(name)));
+            factory.loop().add(localGroup.driver());
+            localGroups.put(name, localGroup);
+        }
+        factory.builds().save();
+        return localGroups;
     }
 
     private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {

@@ -9,15 +9,16 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Fails the start of a node if the application lacks a stored bean or write, has moved a field to another bean, or has renamed something without {@code @Formerly}.
+ * Fails the start of a node if the application lacks a stored bean or write, has moved a field to another bean, or has
+ * renamed something without {@code @Formerly}.
  *
  * <p>Recovery runs on the applier, and a large state takes long. The start therefore waits only briefly; a later
  * finding halts the node with the same message.
  */
 final class RecoveryCheck {
     /** The texts by which the failure of a recovery shows that the application does not fit its stored data. */
-    private static final List<String> MISMATCHES = List.of(
-            "add @Formerly(", "which this build does not know", "it contains a bean ", " may have moved to ");
+    private static final List<String> MISMATCHES =
+            List.of("add @Formerly(", "which this build does not know", "it contains a bean ", " may have moved to ");
 
     private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();

@@ -151,7 +151,8 @@ class UnreleasedRestartTest {
             restored.properties.clear();
             restored.properties.put("muster.restore.from", copy.toString());
             restored.startAll(First.Bank.class);
-            assertEquals(new First.Profile("Ada"), restored.on(1, First.Bank.class).profile("ada"));
+            assertEquals(
+                    new First.Profile("Ada"), restored.on(1, First.Bank.class).profile("ada"));
         }
     }
 
@@ -161,7 +162,8 @@ class UnreleasedRestartTest {
 
         cluster.startAll(Forgetful.class);
 
-        cluster.await(1, () -> warning().contains("MUSTER-0622 group default was loaded without the values of Profile.name"));
+        cluster.await(
+                1, () -> warning().contains("MUSTER-0622 group default was loaded without the values of Profile.name"));
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Dropped;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
+import io.muster.ServiceException;
+import io.muster.ServiceException.Reason;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
@@ -177,5 +179,41 @@ class UnreleasedRolloutTest {
         cluster.awaitReady(1);
         assertEquals(50, cluster.on(1, Skimming.class).balance("ada"));
         assertEquals(0, metrics(1).get("muster_divergence_repairs_total"));
+    }
+
+    private void adopt(int caller, String from) {
+        cluster.administration(caller).adoptState(BeanCluster.GROUP, from, BeanCluster.TIMEOUT);
+    }
+
+    @Test
+    void allReplicasAdoptTheChosenStateAndKeepItAcrossARestart() {
+        forkTheState();
+        lead(1);
+        cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
+
+        adopt(3, "n2");
+
+        for (int start = 0; start < 2; start++) {
+            for (int node = 1; node <= 3; node++) {
+                assertEquals(100, cluster.on(node, Skimming.class).balance("ada"));
+                assertEquals(0, metrics(node).get("muster_diverged{group=\"default\"}"));
+            }
+            cluster.startAll(Skimming.class);
+        }
+    }
+
+    @Test
+    void noStateIsAdoptedFromAStrangerOrWhileAReplicaIsAbsentOrRunsAnotherBuild() {
+        assertEquals(
+                Reason.INVALID,
+                assertThrows(ServiceException.class, () -> adopt(1, "n9")).reason());
+        deploy(3, Skimming.class);
+        assertEquals(
+                Reason.CONFLICT,
+                assertThrows(ServiceException.class, () -> adopt(3, "n1")).reason());
+        cluster.stop(3);
+        assertEquals(
+                Reason.UNAVAILABLE,
+                assertThrows(ServiceException.class, () -> adopt(1, "n1")).reason());
     }
 }

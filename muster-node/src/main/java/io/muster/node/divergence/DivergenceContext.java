@@ -26,7 +26,7 @@ public record DivergenceContext(
         LongSupplier nanoTime,
         LongSupplier leader,
         BuildHistory builds,
- @Nullable DiscardedValues discarded) {
+        @Nullable DiscardedValues discarded) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
     private static final long TRANSFER_BYTES_MAX = 1 << 30;
 

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class DivergenceDetector {
     private Payload encodedMembers = Payload.EMPTY;
     private Membership members = Membership.NONE;
     private @Nullable StateRepair repair;
+    private @Nullable CompletableFuture<Boolean> adoption;
     private long lastTicked;
     private long differsAt;
     private long term;
@@ -146,6 +148,7 @@ public final class DivergenceDetector {
         rollout.forgetStates();
         replay.onRestored();
         repair = null;
+        endAdoption(false);
         quarantined = false;
         difference = null;
     }
@@ -219,10 +222,9 @@ public final class DivergenceDetector {
             }
             LOG.log(
                     Level.ERROR,
-                    () -> CODE + " group " + context.group() + " could not fetch the state of the majority and stays"
+                    () -> CODE + " group " + context.group() + " could not fetch the state of another replica and stays"
                             + " unready; if this repeats, restart this node with an empty data directory");
-            repair = null;
-            history.restart(logMillis);
+            abandonRepair();
         }
         if (lastTicked == state.lastIndex() && hasPeers()) {
             publish(history.takeIdle());
@@ -231,11 +233,69 @@ public final class DivergenceDetector {
         return false;
     }
 
+    private void abandonRepair() {
+        if (repair != null) {
+            repair = null;
+            history.restart(logMillis);
+        }
+        endAdoption(false);
+    }
+
+    private void endAdoption(boolean installed) {
+        CompletableFuture<Boolean> ended = adoption;
+        adoption = null;
+        if (ended != null) {
+            ended.complete(installed);
+        }
+    }
+
+    /**
+     * Returns a number that is equal on replicas that can exchange their states, or 0 if this one has none to offer.
+     */
+    public long buildOfState() {
+        boolean usable = state.isComparable() && state.handler().unsavable() == null;
+        return usable ? ((31 * release + build) << 1) | 1 : 0;
+    }
+
+    /** Ends a running repair and starts no other until all states agree, because an operator is choosing the state. */
+    public void suspendRepair() {
+        abandonRepair();
+        rollout.unsettle();
+    }
+
+    /** Fetches and installs a peer's state. The future completes with whether that has succeeded. */
+    public CompletableFuture<Boolean> adopt(long peer) {
+        suspendRepair();
+        CompletableFuture<Boolean> installed = new CompletableFuture<>();
+        adoption = installed;
+        repair = new StateRepair(context, state, List.of(peer));
+        repair.start();
+        return installed;
+    }
+
+    /** Withdraws all reports of differences, because every replica has installed the chosen state. */
+    public void onAdopted() {
+        reports.clear();
+        onRestored(logMillis);
+        replay.dismiss();
+    }
+
     private boolean advance(StateRepair running) {
+        // Installing the state would otherwise end the adoption as failed.
+        CompletableFuture<Boolean> waiting = adoption;
+        adoption = null;
         boolean done = running.advance();
+        adoption = waiting;
         if (done) {
+            if (waiting != null) {
+                reports.clear();
+            }
+            endAdoption(true);
             context.metrics().divergenceRepaired();
-            LOG.log(Level.INFO, () -> "group " + context.group() + " has reinstalled the state of the majority");
+            LOG.log(
+                    Level.INFO,
+                    () -> "group " + context.group() + " has reinstalled the state of "
+                            + (waiting == null ? "the majority" : "the chosen replica"));
         }
         return done;
     }

@@ -104,7 +104,6 @@ public final class ReplayCheck {
     /** Forgets the unchecked writes, because a snapshot has replaced their outcome. */
     void onRestored() {
         writes.clear();
-        lastCommand = 0;
     }
 
     /** Withdraws the report, because an operator has chosen the group's state. */

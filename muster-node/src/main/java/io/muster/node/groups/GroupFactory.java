@@ -63,7 +63,7 @@ public record GroupFactory(
         NodeLoop loop,
         StatusView view,
         BuildsFile builds,
- KeptSnapshots kept) {
+        KeptSnapshots kept) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -157,7 +157,11 @@ public record GroupFactory(
     }
 
     private DivergenceContext divergenceContext(
-            String name, int id, CommandHandler handler, Restored restored, AtomicReference<@Nullable GroupDriver> driver) {
+            String name,
+            int id,
+            CommandHandler handler,
+            Restored restored,
+            AtomicReference<@Nullable GroupDriver> driver) {
         return new DivergenceContext(
                 name,
                 config(),
@@ -170,7 +174,7 @@ public record GroupFactory(
                     return made == null ? 0 : made.snapshot().status().leader();
                 },
                 history(id, handler, restored),
- ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept));
+                ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept));
     }
 
     private BuildHistory history(int id, CommandHandler handler, Restored restored) {

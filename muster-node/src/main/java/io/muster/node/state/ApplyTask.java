@@ -56,7 +56,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
     public static final class Run extends ApplyTask {
         final Consumer<ApplyProgress> step;
 
-        Run(int group, GroupStateMachine state, Consumer<ApplyProgress> step) {
+        public Run(int group, GroupStateMachine state, Consumer<ApplyProgress> step) {
             super(group, state);
             this.step = step;
         }

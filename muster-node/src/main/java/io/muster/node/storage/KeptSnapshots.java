@@ -87,7 +87,8 @@ public final class KeptSnapshots {
         }
         long bytes = snapshot.content().bytes();
         if (of(group).size() >= PER_GROUP_MAX || files.room("") < bytes) {
-            throw new IOException("the disk is full, or " + DIRECTORY + "/ has " + PER_GROUP_MAX + " copies of the group");
+            throw new IOException(
+                    "the disk is full, or " + DIRECTORY + "/ has " + PER_GROUP_MAX + " copies of the group");
         }
         if (files.exists(TEMPORARY)) {
             files.delete(TEMPORARY);

@@ -40,7 +40,8 @@ class QuarantineTest {
                 new NodeMetrics(),
                 clock::get,
                 () -> 0,
-                BuildHistory.none(), null));
+                BuildHistory.none(),
+                null));
         Payload members =
                 InitialVoters.of(List.of("n1", "n2", "n3")).membership().encode();
         state.apply(List.of(new Entry(1, 1, EntryKind.CONFIG, members)), () -> {});

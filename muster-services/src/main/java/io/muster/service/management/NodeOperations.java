@@ -26,6 +26,11 @@ public final class NodeOperations {
         return numbers(endpoints.post(Map.class, "log/compact", "group", group));
     }
 
+    /** Calls {@link Administration#adoptState} for a group, or for the main group with null. */
+    public void adoptState(@Nullable String group, String id) {
+        endpoints.post("state/adopt", "group", group, "id", id);
+    }
+
     /** Calls {@link Administration#log} for a group, or for the main group with null. */
     public Administration.LogPage log(@Nullable String group, long from, int limit) {
         Map<?, ?> page = endpoints.get(Map.class, "log", "group", group, "from", from, "limit", limit);

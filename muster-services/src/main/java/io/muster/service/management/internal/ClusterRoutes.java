@@ -139,6 +139,11 @@ final class ClusterRoutes {
                         "group",
                         "Takes a snapshot of one group, or of all, on this node.",
                         in -> eachGroup(in, node.administration()::snapshot)),
+                Route.change(
+                        "state/adopt",
+                        "id! group",
+                        "Replaces the state of a group's other replicas with that of one node.",
+                        in -> node.administration().adoptState(group(in), in.text("id"), in.timeout())),
                 Route.post(
                         "log/compact",
                         "group node",
