@@ -380,6 +380,7 @@ final class NodeRuntime implements RunningNode {
             DivergenceDetector detector = group.state().detector();
             if (detector != null) {
                 long left = deadline - parts.environment().nanoTime();
+                detector.recordRelease();
                 detector.replay().onStop(group.state().applied(), group.status().snapshot(), left);
             }
         }

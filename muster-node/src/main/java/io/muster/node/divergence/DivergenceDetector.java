@@ -118,6 +118,7 @@ public final class DivergenceDetector {
     public void onApplied(Entry entry, Applied outcome, ReplicatedState applied) {
         term = entry.term();
         logMillis = applied.logMillis();
+        recordRelease();
         replay.onApplied(entry.index(), applied.lastCommand(), applied.historyHash());
         if (repair != null) {
             repair.onApplied(entry);
@@ -206,9 +207,7 @@ public final class DivergenceDetector {
         if (!state.isComparable()) {
             return false;
         }
-        if (state.hasActiveRelease()) {
-            context.builds().released();
-        }
+        recordRelease();
         if (rollout.update(members())) {
             history.hurry();
         }
@@ -298,6 +297,13 @@ public final class DivergenceDetector {
                             + (waiting == null ? "the majority" : "the chosen replica"));
         }
         return done;
+    }
+
+    /** Records in the {@link BuildHistory} that the group has an active release, if it has. */
+    public void recordRelease() {
+        if (state.hasActiveRelease()) {
+            context.builds().released();
+        }
     }
 
     private boolean hasActiveRelease() {
