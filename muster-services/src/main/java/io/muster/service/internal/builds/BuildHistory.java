@@ -140,14 +140,20 @@ final class BuildHistory {
         return own.stream().max(byAge).flatMap(youngest -> newerThan(youngest, wanted));
     }
 
-    /** Returns the newest match as a need. Its jar identifies the nodes that have it, unless this node has that jar. */
+    /** Returns the newest match as a need. */
     private Optional<Definition> newerThan(Definition known, Predicate<Definition> wanted) {
         return firstSeen.keySet().stream()
                 .filter(other -> byAge.compare(other, known) > 0 && !own.contains(other) && wanted.test(other))
                 .max(byAge)
-                .map(found -> own.stream().anyMatch(each -> each.code() == found.code())
-                        ? found.in(0)
-                        : new Definition(found.code(), "", 0, List.of()));
+                .map(this::asNeed);
+    }
+
+    /** Leaves out whichever of the jar and the definition this node has too, because that identifies no better node. */
+    private Definition asNeed(Definition newer) {
+        if (own.stream().anyMatch(each -> each.code() == newer.code())) {
+            return newer.in(0);
+        }
+        return has(newer.in(0)) ? new Definition(newer.code(), "", 0, List.of()) : newer;
     }
 
     private Optional<Definition> remembered(String question, Supplier<Optional<Definition>> answer) {

@@ -33,7 +33,7 @@ final class HistoryFile {
         Path directory = config.storage().dataDirectory();
         boolean real =
                 directory != null && !directory.startsWith(SIMULATED) && Files.exists(directory.resolve("node.id"));
-        file = directory != null && real ? directory.resolve("builds.state") : null;
+        file = directory != null && real ? directory.resolve("definitions.state") : null;
     }
 
     /** Merges the stored entries into a history. A damaged file is ignored, because the other nodes have copies. */
@@ -62,7 +62,7 @@ final class HistoryFile {
         }
         try {
             Path next = Files.write(
-                    file.resolveSibling("builds.state.tmp"),
+                    file.resolveSibling("definitions.state.tmp"),
                     withChecksum(CODEC.encode(history.entries())),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,

@@ -82,9 +82,9 @@ class BuildHistoryTest {
         new HistoryFile(config).load(restarted);
         assertEquals(second.entries(), restarted.entries());
 
-        byte[] bytes = Files.readAllBytes(directory.resolve("builds.state"));
+        byte[] bytes = Files.readAllBytes(directory.resolve("definitions.state"));
         bytes[bytes.length - 5] ^= 1;
-        Files.write(directory.resolve("builds.state"), bytes);
+        Files.write(directory.resolve("definitions.state"), bytes);
         BuildHistory damaged = new BuildHistory();
         new HistoryFile(config).load(damaged);
         assertEquals(0, damaged.revision());
