@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,18 @@ class DivergenceTest {
     /** The next release of {@link Counters}, with an added field. */
     static final class CountersWithANote extends Counters {
         String note = "added";
+    }
+
+    /** The next release of {@link Counters}, whose digest takes as long as that of a large state. */
+    static final class LargeCounters extends Counters {
+        @Override
+        public long digest() {
+            long end = System.nanoTime() + Duration.ofMillis(110).toNanos();
+            while (end - System.nanoTime() > 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
+            return 0;
+        }
     }
 
     @TempDir
@@ -215,6 +228,37 @@ class DivergenceTest {
         machines[1].bias = 1;
         add("a");
         Await.until("n2 is repaired", () -> metric(1, "muster_divergence_repairs_total") == 1);
+    }
+
+    @Test
+    void largeStatesAreComparedUnderLoadOnceARolloutEnds() {
+        startAll("muster.divergence", "report");
+        Arrays.stream(machines).forEach(machine -> machine.hidden = true);
+        for (int i = 0; i < 3; i++) {
+            if (i == 2) {
+                // The new replicas learn what a digest costs. Then one of them forks with equal results.
+                writeFor(Duration.ofSeconds(3));
+                machines[1].bias = 1;
+                add("b");
+                nodes[1].group(Cluster.GROUP).read(ReadOptions.of(Consistency.LINEARIZABLE, Cluster.TIMEOUT), () -> 0);
+                machines[1].bias = 0;
+            }
+            nodes[i].administration().snapshot(Cluster.GROUP, Cluster.TIMEOUT);
+            nodes[i].close();
+            Counters next = new LargeCounters();
+            next.hidden = true;
+            start(i, next, "muster.divergence", "report");
+            nodes[i].awaitLeader(Cluster.TIMEOUT);
+        }
+
+        Await.until("n2 has compared its state", () -> {
+            add("a");
+            return metric(1, "muster_forked_write{group=\"default\",write=\"Add\"}", 0) == 1;
+        });
+    }
+
+    private long metric(int i, String name, long absent) {
+        return nodes[i].metrics().getOrDefault(name, absent);
     }
 
     private void writeFor(Duration time) {
