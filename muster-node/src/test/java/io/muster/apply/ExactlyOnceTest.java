@@ -135,7 +135,7 @@ class ExactlyOnceTest {
                 }
             }
             case STALE -> {}
-            case SESSION_OPENED, NOTHING, REJECTED -> throw new AssertionError(applied.toString());
+            case SESSION_OPENED, NOTHING, REJECTED, PAUSED, UNSUPPORTED -> throw new AssertionError(applied.toString());
         }
         answers.put(id, applied.kind());
     }
