@@ -86,6 +86,7 @@ public final class GroupReads {
 
     /** The state of one read in progress. */
     private final class Reading<T extends @Nullable Object> {
+        private final ReadOptions options;
         private final Consistency level;
         private final long deadline;
         private final long maxNanos;
@@ -105,6 +106,7 @@ public final class GroupReads {
             this.level = options.level();
             this.deadline = environment.nanoTime() + options.timeout().toNanos();
             this.maxNanos = options.maxStaleness().map(Duration::toNanos).orElse(0L);
+            this.options = options;
             this.seen = seen;
             this.query = query;
             if (level == Consistency.SESSION && seen == NO_SESSION) {
@@ -373,12 +375,7 @@ public final class GroupReads {
         return LockedSection.start(environment, () -> {
             CompletableFuture<T> result = new CompletableFuture<>();
             start(reading, result);
-            ReadRouter remote = router;
-            return remote == null
-                    ? result
-                    : result.exceptionallyCompose(failure -> causeOf(failure) instanceof NoLocalStateException
-                            ? remote.async(() -> read(options, seen, query))
-                            : result);
+            return result;
         });
     }
 
@@ -416,7 +413,12 @@ public final class GroupReads {
             }
             start(reading, result);
         } catch (Throwable e) {
-            fail(reading, result, e);
+            ReadRouter remote = router;
+            if (remote != null && e instanceof NoLocalStateException) {
+                remote.async(() -> read(reading.options, reading.seen, reading.query), result);
+            } else {
+                fail(reading, result, e);
+            }
         }
     }
 

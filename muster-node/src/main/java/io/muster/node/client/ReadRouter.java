@@ -24,6 +24,6 @@ public interface ReadRouter {
     <T extends @Nullable Object> T read(
             ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local);
 
-    /** Runs a blocking read on another thread. */
-    <T extends @Nullable Object> CompletableFuture<T> async(Supplier<T> read);
+    /** Runs a blocking read on another thread, and completes {@code result} with its outcome. */
+    <T extends @Nullable Object> void async(Supplier<T> read, CompletableFuture<T> result);
 }

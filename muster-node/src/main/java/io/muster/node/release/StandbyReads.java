@@ -89,8 +89,7 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> async(Supplier<T> read) {
-        CompletableFuture<T> result = new CompletableFuture<>();
+    public <T extends @Nullable Object> void async(Supplier<T> read, CompletableFuture<T> result) {
         group.host().start("muster-read", () -> {
             try {
                 result.complete(read.get());
@@ -99,7 +98,6 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
                 result.completeExceptionally(e);
             }
         });
-        return result;
     }
 
     /** One attempt of a read on one replica. */

@@ -16,6 +16,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
+import io.muster.read.ReadOptions;
 import io.muster.testing.SimNodes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -138,6 +139,21 @@ class SwitchScenarioTest {
 
         assertEquals(Outcome.DEFINITE, refusal.outcome());
         assertEquals(2, sim.await(cluster.submit("n3", 16, "k")).length());
+    }
+
+    @Test
+    void aFailedAsynchronousReadKeepsItsException() {
+        start();
+        cluster.deploy("n3", B);
+        cluster.awaitReady();
+        IllegalStateException thrown = new IllegalStateException("from the query");
+
+        for (String id : List.of("n1", "n3")) {
+            var read = sim.node(id).group(GROUP).readAsync(ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT), () -> {
+                throw thrown;
+            });
+            assertEquals(thrown, sim.await(read.handle((answer, failure) -> failure)), id);
+        }
     }
 
     @Test
