@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Finds out whether the first release of a group may open. Earlier versions of Muster halt at a release entry, so all
  * members that keep state must have the key, and must run the code that has applied the commands so far.
  *
- * <p>A group that has never had a command does not wait for absent members or for equal code. A new cluster is thus
- * protected from its first write.
+ * <p>A group that has never had a command does not wait for equal code. If it is also new to this node, it does not
+ * wait for absent members. A new cluster is thus protected from its first write.
  */
 final class Activation {
 
@@ -68,7 +68,7 @@ final class Activation {
             if (answer.isCompletedExceptionally() && !isDeclined(answer.exceptionNow())) {
                 // A member that is alive but has not answered yet may run an earlier version.
                 possible &= !group.node().alive(each.getKey());
-                found = unused ? found : member + "cannot be reached";
+                found = unused && group.state().startedEmpty() ? found : member + "cannot be reached";
             } else if (answer.isCompletedExceptionally() || ReleaseRequests.release(answer.resultNow()) == 0) {
                 found = member + "runs without the key";
             } else if (!unused && ReleaseRequests.release(answer.resultNow()) != group.own()) {

@@ -106,6 +106,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return applied() < stored.index() && term() <= stored.term();
     }
 
+    /** Returns whether the log held no more than the initial members when this process started. */
+    public boolean startedEmpty() {
+        return stored.index() <= 1;
+    }
+
     /** Returns whether a state is on standby. */
     public static boolean isStandby(GroupStateMachine state) {
         return state instanceof ReleasedState released && !released.view.replica();

@@ -157,6 +157,28 @@ class SwitchScenarioTest {
     }
 
     @Test
+    void anOldGroupWithoutCommandsWaitsForAnAbsentMember() {
+        cluster = new JournalCluster(7, 3, 0, Map.of("muster.release", "off"));
+        sim = cluster.sim;
+        cluster.awaitReady();
+        sim.stop("n3");
+
+        for (String id : List.of("n1", "n2")) {
+            cluster.configure(id, Map.of("muster.release", "auto"));
+            cluster.deploy(id, A);
+        }
+        sim.runFor(Duration.ofSeconds(20));
+
+        // The absent member may run an earlier version, which would halt at a release entry.
+        assertFalse(cluster.isActive("n1", A));
+        assertTrue(cluster.warning("n1").contains("member 'n3' cannot be reached"), cluster::describe);
+        assertTrue(cluster.isReady("n1"));
+        cluster.configure("n3", Map.of("muster.release", "auto"));
+        cluster.deploy("n3", A);
+        cluster.await("the first release", () -> cluster.isActive("n1", A));
+    }
+
+    @Test
     void anIdempotencyKeyOutlastsASwitch() {
         start();
         Journal.Position first = sim.await(cluster.submit("n1", 5, "k"));
