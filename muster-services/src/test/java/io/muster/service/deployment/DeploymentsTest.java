@@ -122,6 +122,21 @@ class DeploymentsTest {
     }
 
     @Test
+    void aSignalOfAnotherClassOfTheSameBuildIsSetAside() {
+        shop = new Shop(1, NARROW, Map.of("muster.shard.rebalance-delay", "1h"));
+        shop.deploy(NARROW, "n1");
+        var parcel = new Narrow.Parcel("a", Narrow.Speed.NORMAL);
+        var run = shop.on("n1").workflows().start(Narrow.Flow.class, "a", parcel);
+        run.signal("go", new Narrow.Basket(1));
+        run.signal("go", parcel);
+        shop.pass(1);
+        // No running node has used the class of the first signal after this restart.
+        shop.deploy(NARROW, "n1");
+        shop.pass(60);
+        assertEquals(WorkflowState.COMPLETED, info("flow", "a").state());
+    }
+
+    @Test
     void aRecordedResultWaitsForTheBuildThatWroteIt() throws Exception {
         rolledOut(Map.of());
         shop.on("n1").workflows().start(Wide.Flow.class, "a", parcel("fetch", null));

@@ -141,7 +141,9 @@ public final class Builds {
     public void requireNotNewer(String className) {
         Started now = started;
         if (now != null && !history.has(new Definition(0, className, 0, List.of()))) {
-            refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className));
+            // A node of the same build that started later may have been the first to use the class.
+            refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className)
+                    .filter(named -> outdated()));
         }
     }
 
