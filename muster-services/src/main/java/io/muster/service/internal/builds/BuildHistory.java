@@ -144,16 +144,22 @@ final class BuildHistory {
     private Optional<Definition> newerThan(Definition known, Predicate<Definition> wanted) {
         return firstSeen.keySet().stream()
                 .filter(other -> byAge.compare(other, known) > 0 && !own.contains(other) && wanted.test(other))
+                // Every node of this build would offer to run the work, and then pass it on.
+                .filter(other -> !(hasJarOf(other) && has(other.in(0))))
                 .max(byAge)
                 .map(this::asNeed);
     }
 
     /** Leaves out whichever of the jar and the definition this node has too, because that identifies no better node. */
     private Definition asNeed(Definition newer) {
-        if (own.stream().anyMatch(each -> each.code() == newer.code())) {
+        if (hasJarOf(newer)) {
             return newer.in(0);
         }
         return has(newer.in(0)) ? new Definition(newer.code(), "", 0, List.of()) : newer;
+    }
+
+    private boolean hasJarOf(Definition other) {
+        return own.stream().anyMatch(each -> each.code() == other.code());
     }
 
     private Optional<Definition> remembered(String question, Supplier<Optional<Definition>> answer) {

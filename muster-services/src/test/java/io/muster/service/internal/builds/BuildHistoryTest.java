@@ -53,6 +53,13 @@ class BuildHistoryTest {
     }
 
     @Test
+    void aNodeDoesNotWaitForADefinitionOfItsOwnJarThatItCovers() {
+        BuildHistory namesake = node(order(2, "id"), 300, second);
+        assertEquals(
+                Optional.empty(), node(order(2, "id", "region"), 400, namesake).newer());
+    }
+
+    @Test
     void aNewMemberIsFoundInARenamedClass() {
         BuildHistory renamed = node(new Definition(2, "Purchase", 0, List.of("id", "region")), 200);
         assertTrue(node(order(1, "id"), 100, renamed).newerWith("Order.region").isPresent());
