@@ -22,18 +22,16 @@ final class HistoryFile {
 
     static final TypeCodec<BuildHistory.Entries> CODEC = ServiceCodecs.of(BuildHistory.Entries.class);
 
-    /** The simulator names directories below this one. Its nodes must not share real files between runs. */
-    private static final Path SIMULATED = Path.of("/simulated");
-
     private final @Nullable Path file;
     private long saved;
     private boolean warned;
 
     HistoryFile(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
-        boolean real =
-                directory != null && !directory.startsWith(SIMULATED) && Files.exists(directory.resolve("node.id"));
-        file = directory != null && real ? directory.resolve("definitions.state") : null;
+        // A node whose storage is not on the file system has no identity there, and keeps its history in memory.
+        file = directory != null && Files.exists(directory.resolve("node.id"))
+                ? directory.resolve("definitions.state")
+                : null;
     }
 
     /** Merges the stored entries into a history. A damaged file is ignored, because the other nodes have copies. */
