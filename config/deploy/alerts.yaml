@@ -38,7 +38,8 @@ groups:
         expr: muster_replayed_write > 0
         for: 1m
         labels:
-          severity: critical
+          # An added field or a crash before a harmless change can cause it too.
+          severity: warning
         annotations:
           summary: "{{ $labels.instance }} has replayed {{ $labels.write }} of group {{ $labels.group }} with changed code. See MUSTER-0621."
 
