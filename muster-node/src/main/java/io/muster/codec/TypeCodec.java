@@ -190,10 +190,20 @@ public final class TypeCodec<T> {
         if (immutable || value == null) {
             return value;
         }
+        return decodeCopy(encodeCopy(value));
+    }
+
+    /** Encodes a value as {@link #copy} does, with the order of its sorted collections. */
+    public byte[] encodeCopy(@Nullable T value) {
         Packer out = new Packer();
         out.sortOrders(SortOrders.Policy.KEEP);
         write(out, value);
-        Unpacker in = new Unpacker(out.toByteArray());
+        return out.toByteArray();
+    }
+
+    /** Decodes what {@link #encodeCopy} wrote. */
+    public @Nullable T decodeCopy(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
         in.beExact();
         return read(in);
     }

@@ -73,6 +73,8 @@ class BeanRolloutTest {
         assertThrows(UnknownAccountException.class, () -> canary.balance("bo"));
         assertEquals(1, canary.accounts());
         assertEquals(1, canary.count(balance -> balance > 100));
+        canary.deposit("cy", 1);
+        assertEquals(List.of("cy", "ada"), List.copyOf(canary.descending()));
         canary.describe("ada", new Second.Profile("Ada", null));
         assertRefused(() -> canary.describe("ada", new Second.Profile("Ada", "eu")), "Profile.region");
         assertRefused(() -> canary.close("ada"), "Bank.close(String)");

@@ -12,7 +12,9 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -61,6 +63,10 @@ final class Builds {
                 return balances.get(account);
             }
 
+            public SortedSet<String> descending() {
+                return new TreeSet<>(balances.keySet()).descendingSet();
+            }
+
             public Profile profile(String account) {
                 return profiles.get(account);
             }
@@ -98,6 +104,10 @@ final class Builds {
                     throw new UnknownAccountException(account);
                 }
                 return balances.get(account);
+            }
+
+            public SortedSet<String> descending() {
+                return new TreeSet<>(balances.keySet()).descendingSet();
             }
 
             public Profile profile(String account) {

@@ -63,6 +63,9 @@ public final class ResultCodec {
         }
         TypeCodec<Object> codec = method.result();
         try {
+            if (codec != null && method instanceof BeanMethod.ReadMethod) {
+                return tagged(VALUE, codec.encodeCopy(value));
+            }
             return tagged(VALUE, codec == null ? new byte[0] : codec.encodeInAnyOrder(value));
         } catch (NotEncodableException e) {
             // The same value is there on every replica, so this refusal is a result like any other.
@@ -98,6 +101,9 @@ public final class ResultCodec {
         }
         TypeCodec<Object> codec = method.result();
         try {
+            if (codec != null && method instanceof BeanMethod.ReadMethod) {
+                return codec.decodeCopy(body);
+            }
             return codec == null ? null : codec.decodeInSameOrder(body, 0);
         } catch (MalformedValueException e) {
             String done = method instanceof BeanMethod.WriteMethod ? " was applied at index " + index : " has run";
