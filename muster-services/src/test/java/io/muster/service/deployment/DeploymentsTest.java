@@ -178,6 +178,24 @@ class DeploymentsTest {
     }
 
     @Test
+    void aCallThatWaitsForItsStateDoesNotRepeatWhatItDidBefore() {
+        rolledOut(Map.of());
+        shop.on("n1").entities().of(Wide.Cart.class).get("c").add(parcel("a", "V"));
+        shop.deployAll(NARROW);
+        shop.on("n1")
+                .entities()
+                .of(Narrow.Cart.class)
+                .ref("c")
+                .tell(cart -> cart.add(new Narrow.Parcel("announced", Narrow.Speed.NORMAL)));
+        shop.pass(60);
+        // Each node that has led the shard has tried the call once.
+        List<String> early = List.copyOf(shop.effects);
+        shop.pass(60);
+        assertTrue(early.contains("announcement"));
+        assertEquals(early, shop.effects);
+    }
+
+    @Test
     void aConsumerMovesToTheNewBuild() {
         canary();
         shop.on("n1")

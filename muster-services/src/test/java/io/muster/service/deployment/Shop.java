@@ -56,6 +56,9 @@ final class Shop implements AutoCloseable {
         record StoredCart(EntityContext self, List<String> effects) implements Cart {
             @Override
             public void add(Parcel parcel) {
+                if (parcel.id().equals("announced")) {
+                    effects.add("announcement");
+                }
                 self.save(new Basket(self.state(Basket.class).map(Basket::items).orElse(0) + 1));
                 effects.add("cart " + parcel.id() + " null");
             }

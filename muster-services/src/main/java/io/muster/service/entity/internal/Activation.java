@@ -6,6 +6,7 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.Unreadable;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -44,6 +45,11 @@ final class Activation {
     /** When the stored calls are tried again, if this node could not read one of them or the state. */
     @Nullable
     Long heldUntil;
+
+    /** Why the last stored call could not read the state, and when a call may run to look at it again. */
+    record UnreadableState(Unreadable reason, long recheckAt) {}
+
+    volatile @Nullable UnreadableState unreadableState;
 
     private final AtomicBoolean outdated = new AtomicBoolean();
     private final Address address;

@@ -12,6 +12,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One delivery of a persisted call, up to the entry that records its outcome. */
 final class Delivery implements Activation.Job {
+    /** How long an unreadable state is taken to be unchanged. An operator may have reset it meanwhile. */
+    private static final Duration STATE_RECHECK = Duration.ofMinutes(10);
+
     /** The start of the keys of entities in {@code muster_effect}. */
     static final String SQL_PREFIX = "e/";
 
@@ -61,6 +65,14 @@ final class Delivery implements Activation.Job {
             worker.hold(entity, newer);
             return;
         }
+        Activation.UnreadableState known = entity.unreadableState;
+        if (known != null
+                && worker.registry().waiting().builds().outdated()
+                && Waits.left(worker.host(), known.recheckAt()).isPositive()) {
+            // Running the call again would only repeat what it does before it reads the state.
+            worker.hold(entity, known.reason());
+            return;
+        }
         Optional<ShardLeader.Permit> admitted =
                 message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
         if (admitted.isEmpty()) {
@@ -75,6 +87,9 @@ final class Delivery implements Activation.Job {
             admitted.get().close();
         }
         Unreadable unreadable = lastTurn == null ? null : lastTurn.unreadable();
+        entity.unreadableState = unreadable == null
+                ? null
+                : new Activation.UnreadableState(unreadable, Waits.deadline(worker.host(), STATE_RECHECK));
         if (unreadable != null) {
             entity.outdate();
             worker.hold(entity, unreadable);

@@ -148,6 +148,10 @@ final class EntityWorker implements PartWorker {
         registry.waiting().report("entity " + address, leader.shard().name(), need, lacking);
     }
 
+    Host host() {
+        return host;
+    }
+
     /** Lets the stored calls of an entity wait, because only a newer build can read the next one or the state. */
     void hold(Activation entity, Unreadable newer) {
         reportWaiting(entity.address(), newer.need(), newer.lacking());
