@@ -1,7 +1,10 @@
-package io.muster.service.internal;
+package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.WaitingWork;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

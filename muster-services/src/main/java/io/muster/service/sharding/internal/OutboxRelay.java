@@ -3,7 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Stalls;
+import io.muster.service.internal.stalls.Stalls;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

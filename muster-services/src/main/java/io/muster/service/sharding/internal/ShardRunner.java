@@ -2,10 +2,10 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Host;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Stalls;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.stalls.Stalls;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
 import io.muster.service.internal.ServiceState;
-import io.muster.service.internal.Stalls;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.sharding.internal.ShardsTest.Command;
 import io.muster.service.sharding.internal.ShardsTest.Notes;
 import io.muster.testing.SimNodes;

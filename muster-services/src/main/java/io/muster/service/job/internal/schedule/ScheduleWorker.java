@@ -2,7 +2,7 @@ package io.muster.service.job.internal.schedule;
 
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Stalls;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.StoredStart;

@@ -6,7 +6,7 @@ import io.muster.ServiceException;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.Stalls;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.JobType;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredScheduleStatus;

@@ -1,0 +1,9 @@
+/**
+ * The reports of background work that makes no progress.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.service.internal.stalls;
+
+import org.jspecify.annotations.NullMarked;
