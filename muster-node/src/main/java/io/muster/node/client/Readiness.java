@@ -14,6 +14,8 @@ import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,8 @@ public final class Readiness {
     public static final String NO_ELIGIBLE_LEADER = "MUSTER-0605";
 
     private static final String NOT_READY = "MUSTER-0103";
+    private static final int FAULT_TOLERANT_VOTERS = 3;
+    private static final Duration REPLACEMENT_WAIT = Duration.ofMinutes(5);
 
     /**
      * Why a node is not ready.
@@ -49,6 +53,9 @@ public final class Readiness {
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
+    private final boolean lostEarlier;
+    // When each shard was first seen with too few voters after this node lost its data.
+    private final Map<GroupStateMachine, Long> shortSince = new ConcurrentHashMap<>();
     // The shards whose local replica was lost and may still be rebuilding. A rebuilt replica becomes a voter again
     // shortly before it can serve calls. The configuration alone would therefore make the node appear ready too early.
     private final Set<GroupStateMachine> refilling = ConcurrentHashMap.newKeySet();
@@ -57,6 +64,7 @@ public final class Readiness {
         this.context = context;
         this.config = context.config().health();
         this.health = health;
+        this.lostEarlier = context.peerAdmission().wasQuarantined();
     }
 
     /**
@@ -66,10 +74,10 @@ public final class Readiness {
      * @param lagMillis how long the state has been behind the leader's commit index
      */
     @Nullable
-    Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
+    Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
         Reason reason = ofNode();
         if (seen.remote() != null) {
-            Reason restoring = ofRemote(seen.remote(), state);
+            Reason restoring = ofRemote(seen.remote(), state, now);
             return reason == null ? restoring : reason;
         }
         refilling.remove(state);
@@ -118,7 +126,7 @@ public final class Readiness {
      * <p>The node is not ready while it rebuilds a replica that it has lost. If an operator replaced a second node
      * during that time, the shard could lose its quorum.
      */
-    private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
+    private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state, long now) {
         boolean lostData = context.peerAdmission().identity().isQuarantined()
                 || context.peerAdmission().wasQuarantined();
         if (report.leader() == 0 && lostData) {
@@ -132,12 +140,26 @@ public final class Readiness {
                                 .bootstraps(0, MemberInfo.of(own).directoryId())
                         || (refilling.contains(state)
                                 && report.members().electorate().contains(context.self())));
-        if (!refills) {
+        if (!refills && !awaitsReplacement(report, state, now)) {
             refilling.remove(state);
             return null;
         }
         refilling.add(state);
         return new Reason(NOT_READY, "a lost replica is being restored");
+    }
+
+    /**
+     * Returns whether the shard may have dropped this node's lost replica and cannot lose another voter. Placement
+     * removes a lost replica before it adds one. The wait is limited, because the shard may be that small for another
+     * reason.
+     */
+    private boolean awaitsReplacement(LeaderReport report, GroupStateMachine state, long now) {
+        PeerAdmission admission = context.peerAdmission();
+        boolean lostInThisRun = admission.identity().isQuarantined() || (admission.wasQuarantined() && !lostEarlier);
+        return lostInThisRun
+                && report.leader() != 0
+                && report.members().electorate().voters().size() < FAULT_TOLERANT_VOTERS
+                && now - shortSince.computeIfAbsent(state, shard -> now) < REPLACEMENT_WAIT.toNanos();
     }
 
     private @Nullable Reason ofNode() {

@@ -140,7 +140,7 @@ public final class StatusView {
      * define what counts as ready.
      */
     public Readiness.@Nullable Reason readiness(PublishedStatus seen, GroupStateMachine state, long now) {
-        return readiness.check(seen, state, quorum(seen, now), lagMillis(seen, state, now));
+        return readiness.check(seen, state, quorum(seen, now), lagMillis(seen, state, now), now);
     }
 
     /**

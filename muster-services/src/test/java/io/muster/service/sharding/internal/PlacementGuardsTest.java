@@ -77,15 +77,18 @@ class PlacementGuardsTest {
 
     @Test
     void aWipedNodeIsNotReadyBeforeItHoldsItsReplica() {
-        try (PlacedCluster cluster = new PlacedCluster(1, 3, 3, "muster.shards", "1")) {
-            SimNodes sim = cluster.sim;
-            cluster.settle();
-            sim.crash("n1");
-            sim.wipe("n1");
-            sim.restart("n1");
-            MusterNode wiped = sim.node("n1");
-            sim.runUntil("readiness", LIMIT, () -> wiped.glance(SHARD).ready());
-            assertTrue(wiped.group(SHARD).isLocal());
+        // Whether placement removes the lost replica before the shard readmits it depends on the seed.
+        for (int seed = 1; seed <= 10; seed++) {
+            try (PlacedCluster cluster = new PlacedCluster(seed, 3, 3, "muster.shards", "1")) {
+                SimNodes sim = cluster.sim;
+                cluster.settle();
+                sim.crash("n1");
+                sim.wipe("n1");
+                sim.restart("n1");
+                MusterNode wiped = sim.node("n1");
+                sim.runUntil("readiness", LIMIT, () -> wiped.glance(SHARD).ready());
+                assertTrue(wiped.group(SHARD).isLocal(), "seed " + seed);
+            }
         }
     }
 }
