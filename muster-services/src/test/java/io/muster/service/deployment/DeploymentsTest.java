@@ -17,6 +17,7 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,17 @@ class DeploymentsTest {
         shop.on("n1").entities().of(Narrow.Cart.class).get("first").add(new Narrow.Parcel("0", Narrow.Speed.NORMAL));
         shop.effects.clear();
         shop.deployAll(WIDE);
+    }
+
+    private void addToANewerCartAfterARollback(String id) {
+        rolledOut(Map.of());
+        shop.on("n1").entities().of(Wide.Cart.class).get("c").add(parcel("a", "V"));
+        shop.deployAll(NARROW);
+        shop.on("n1")
+                .entities()
+                .of(Narrow.Cart.class)
+                .ref("c")
+                .tell(cart -> cart.add(new Narrow.Parcel(id, Narrow.Speed.NORMAL)));
     }
 
     private void send(String node, Wide.Parcel parcel) {
@@ -159,14 +173,7 @@ class DeploymentsTest {
 
     @Test
     void anOldBuildDoesNotRewriteTheStateOfAnEntity() {
-        rolledOut(Map.of());
-        shop.on("n1").entities().of(Wide.Cart.class).get("c").add(parcel("a", "V"));
-        shop.deployAll(NARROW);
-        shop.on("n1")
-                .entities()
-                .of(Narrow.Cart.class)
-                .ref("c")
-                .tell(cart -> cart.add(new Narrow.Parcel("b", Narrow.Speed.NORMAL)));
+        addToANewerCartAfterARollback("b");
         shop.pass(60);
         assertEquals(List.of("cart a V"), shop.effects);
         assertTrue(
@@ -179,14 +186,7 @@ class DeploymentsTest {
 
     @Test
     void aCallThatWaitsForItsStateDoesNotRepeatWhatItDidBefore() {
-        rolledOut(Map.of());
-        shop.on("n1").entities().of(Wide.Cart.class).get("c").add(parcel("a", "V"));
-        shop.deployAll(NARROW);
-        shop.on("n1")
-                .entities()
-                .of(Narrow.Cart.class)
-                .ref("c")
-                .tell(cart -> cart.add(new Narrow.Parcel("announced", Narrow.Speed.NORMAL)));
+        addToANewerCartAfterARollback("announced");
         shop.pass(60);
         // Each node that has led the shard has tried the call once.
         List<String> early = List.copyOf(shop.effects);
@@ -237,6 +237,39 @@ class DeploymentsTest {
                 parcel("a", "V"),
                 wide.queue("q", Wide.Parcel.class).poll(LIMIT).orElseThrow().value());
         assertEquals(1, wide.priorityQueue("p", String.class, Wide.Parcel.class).size());
+    }
+
+    @Test
+    void thePollsOfAnOldBuildNeverDisplaceAnItemThatItCannotRead() {
+        canary();
+        var wide = shop.on("n1").collections().priorityQueue("p", String.class, Wide.Parcel.class);
+        var narrow = shop.on("n2").collections().priorityQueue("p", String.class, Narrow.Parcel.class);
+        wide.put("new", parcel("new", "V"), 1);
+        assertRefused(narrow::pollMin);
+        List<String> taken = new CopyOnWriteArrayList<>();
+        AtomicBoolean done = new AtomicBoolean();
+        shop.on("n2").node().host().start("poller", () -> {
+            while (!done.get()) {
+                try {
+                    narrow.pollMin().ifPresent(item -> taken.add(item.key()));
+                } catch (ServiceException refused) {
+                    assertEquals("MUSTER-0971", refused.code());
+                }
+            }
+        });
+        List<String> readable = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            assertTrue(wide.remove("new").isPresent());
+            readable.add("old" + i);
+            wide.put(readable.getLast(), parcel("old", null), 5);
+            wide.put("new", parcel("new", "first"), 1);
+            wide.put("new", parcel("new", "V" + i), 1);
+            assertEquals(Optional.of(parcel("new", "V" + i)), wide.find("new").map(item -> item.value()));
+        }
+        wide.remove("new");
+        shop.cluster.sim().runUntil("an empty queue", LIMIT, () -> taken.size() >= readable.size());
+        done.set(true);
+        assertEquals(readable, taken);
     }
 
     @Test

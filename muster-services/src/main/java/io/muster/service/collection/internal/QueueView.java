@@ -1,5 +1,6 @@
 package io.muster.service.collection.internal;
 
+import io.muster.Consistency;
 import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.builds.Unreadable;
@@ -143,20 +144,38 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     private Optional<Item<K, V>> poll(boolean highest) {
         if (values.outdated()) {
-            values.requireWhole(DataAccess.valueOf(end(highest)));
+            return pollIfReadable(highest);
         }
         DataReply reply = access.write(new DataCommand.Poll(name(), access.type(), highest));
         if (reply instanceof DataReply.Item taken) {
             try {
                 values.requireWhole(taken.value());
             } catch (Unreadable newer) {
-                // The item arrived after the check, and goes back as it was.
-                access.write(new DataCommand.Offer(
-                        name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
+                // This item has told the node of the newer build. It goes back, unless a later put has replaced it.
+                if (access.at(Consistency.LINEARIZABLE).find(taken.key()) == null) {
+                    access.write(new DataCommand.Offer(
+                            name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
+                }
+
                 throw newer;
             }
         }
         return item(reply);
+    }
+
+    /** Removes the first item only while it has the checked value, so that no unreadable item leaves the queue. */
+    private Optional<Item<K, V>> pollIfReadable(boolean highest) {
+        access.checkWritable();
+        Runnable limit = access.contentionLimit();
+        QueueView<K, V> current = new QueueView<>(access.at(Consistency.LINEARIZABLE), keys, values);
+        while (current.end(highest) instanceof DataReply.Item first) {
+            values.requireWhole(first.value());
+            if (access.swap(first.key(), first.value(), null) instanceof DataReply.Item taken) {
+                return item(new DataReply.Item(first.key(), taken.value(), taken.priority()));
+            }
+            limit.run();
+        }
+        return Optional.empty();
     }
 
     @Override
