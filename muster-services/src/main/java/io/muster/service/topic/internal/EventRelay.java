@@ -1,5 +1,7 @@
 package io.muster.service.topic.internal;
 
+import io.muster.Consistency;
+import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -23,6 +25,7 @@ final class EventRelay {
     private final ServiceGroup<TopicCommand, TopicReply> topics;
     private final TopicTables tables;
     private final long totalMax;
+    private final Group group;
     private final String source;
     private final EventOutbox outbox;
     private final Stalls stalls;
@@ -33,13 +36,15 @@ final class EventRelay {
             ServiceGroup<TopicCommand, TopicReply> topics,
             TopicTables tables,
             long totalMax,
-            String source,
+            Group group,
             EventOutbox outbox,
             Stalls stalls) {
         this.topics = topics;
         this.tables = tables;
         this.totalMax = totalMax;
-        this.source = source;
+        this.group = group;
+        this.source = group.name();
+
         this.outbox = outbox;
         this.stalls = stalls;
         this.driver = new Driver(topics.host(), "muster-change-stream-" + source);
@@ -49,8 +54,7 @@ final class EventRelay {
     Runnable start() {
         Runnable unsubscribe = topics.host()
                 .system()
-                .withCallbacks(() ->
-                        ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake));
+                .withCallbacks(() -> ServiceGroup.subscribe(group, notice -> wakeLeader(), driver::wake));
         driver.start(this::step);
         return () -> {
             unsubscribe.run();
@@ -67,10 +71,11 @@ final class EventRelay {
     private Duration step() {
         Duration next = Driver.IDLE;
         for (EventOutbox.Target target : outbox.targets()) {
-            List<TopicCommand.Event> events =
-                    outbox.after(target, topics.local(() -> tables.relayed(target.topic(), source)));
+            EventPosition relayed = topics.local(() -> tables.relayed(target.topic(), source));
+            List<TopicCommand.Event> events = outbox.after(target, relayed);
+
             boolean sending = !events.isEmpty() && topics.node().isLeader(source);
-            boolean sent = sending && mayTry(target) && trySend(target, events);
+            boolean sent = sending && mayTry(target) && trySend(target, relayed);
             if (sent || !sending) {
                 stalls.clear(describe(target));
             }
@@ -90,9 +95,13 @@ final class EventRelay {
     }
 
     /** The failure of one topic must not hold up the others. */
-    private boolean trySend(EventOutbox.Target target, List<TopicCommand.Event> events) {
+    private boolean trySend(EventOutbox.Target target, EventPosition relayed) {
         try {
-            return send(target, events);
+            // A read is refused while a switch between releases may still drop the writes that this replica has
+            // replayed.
+            List<TopicCommand.Event> events =
+                    group.read(Consistency.LOCAL, Driver.IDLE, () -> outbox.after(target, relayed));
+            return !events.isEmpty() && send(target, events);
         } catch (MusterException e) {
             stalls.failed(describe(target), e.getMessage());
             return false;

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.Consistency;
+import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.service.internal.CallContexts;
@@ -74,7 +75,12 @@ public final class TopicModule implements ServiceModule, Topics {
     }
 
     /** Starts to move the events of a group to their topics. */
-    public synchronized void relay(String group, ChangeSource source) {
+    public void relay(String group, ChangeSource source) {
+        relay(running().group.node().group(group), source);
+    }
+
+    synchronized void relay(Group group, ChangeSource source) {
+
         onStop.add(new EventRelay(running().group, tables, running().totalMax, group, source.outbox(), stalls).start());
     }
 

@@ -1,0 +1,91 @@
+package io.muster.service.topic.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.ApplyContext;
+import io.muster.ClusterStatus;
+import io.muster.Group;
+import io.muster.MusterNode;
+import io.muster.NotReadyException;
+import io.muster.Preset;
+import io.muster.WriteOptions;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.topic.TopicMessage;
+import io.muster.spi.CommandHandler;
+import io.muster.testing.process.Await;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** A restarted replica refuses reads while a switch may drop its writes. Their events must wait as well. */
+class EventRelayTest {
+    private static final Duration WAIT = Duration.ofSeconds(30);
+
+    private final AtomicBoolean readable = new AtomicBoolean();
+    private final AtomicInteger refusals = new AtomicInteger();
+
+    private static final class Publisher implements CommandHandler {
+        @Override
+        public byte[] apply(byte[] command, ApplyContext context) {
+            context.publish("event " + command[0]);
+            return command;
+        }
+
+        @Override
+        public void save(OutputStream out) {}
+
+        @Override
+        public void load(InputStream in) {}
+    }
+
+    private Group refusingReads(Group group) {
+        return (Group) Proxy.newProxyInstance(
+                Group.class.getClassLoader(), new Class<?>[] {Group.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("read") && !readable.get()) {
+                        refusals.incrementAndGet();
+                        throw new NotReadyException(ClusterStatus.Phase.RUNNING, "the writes may be dropped", null);
+                    }
+                    return method.invoke(group, arguments);
+                });
+    }
+
+    @Test
+    void noEventLeavesAReplicaThatRefusesReads() {
+        ChangeSource source = new ChangeSource(
+                new Publisher(), List.of(new ChangeSource.Feed("events", String.class, MessageType.of(String.class))));
+        try (Services services = Services.start(
+                MusterNode.builder()
+                        .preset(Preset.TESTING)
+                        .nodeId("n1")
+                        .port(0)
+                        .property("muster.data.dir", "memory:")
+                        .handler(MusterNode.DEFAULT_GROUP, source),
+                Service.TOPICS)) {
+            Group group = services.node().group(MusterNode.DEFAULT_GROUP);
+            group.call(new byte[] {1}, WriteOptions.of(WAIT));
+            ((TopicModule) services.topics()).relay(refusingReads(group), source);
+            Await.until(
+                    "two attempts",
+                    WAIT,
+                    () -> refusals.get() >= 2 || source.outbox().bytes() == 0);
+            assertEquals(1, source.outbox().copy().size());
+
+            // A switch drops the write.
+            source.outbox().replace(List.of());
+            readable.set(true);
+            group.call(new byte[] {2}, WriteOptions.of(WAIT));
+            Await.until("an empty outbox", WAIT, () -> source.outbox().bytes() == 0);
+            assertEquals(
+                    List.of("event 2"),
+                    services.topics().durable("events", String.class).read(0, 10).stream()
+                            .map(TopicMessage::value)
+                            .toList());
+        }
+    }
+}
