@@ -98,6 +98,18 @@ final class Access {
         };
     }
 
+    /** Returns a factory that calls a static method without parameters. */
+    static Factory factory(Method method) {
+        MethodHandle make = open(method, LOOKUP::unreflect).asType(MethodType.genericMethodType(0));
+        return arguments -> {
+            try {
+                return (Object) make.invokeExact();
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
     private static RuntimeException unchecked(Throwable e) {
         if (e instanceof Error error) {
             throw error;

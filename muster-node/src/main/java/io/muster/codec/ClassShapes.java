@@ -2,7 +2,6 @@ package io.muster.codec;
 
 import io.muster.Sensitive;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of {@link ShapeBuilder} that builds shapes for application classes: records, sealed types and plain classes.
@@ -64,7 +64,27 @@ final class ClassShapes {
         return json != null ? json : builder.shape(type, owner, path);
     }
 
-    private boolean needsArguments(Class<?> raw) {
+    private boolean needsArguments(Resolved type, Place place) {
+        return lacksPlainConstructor(type.raw()) && byBuilder(type, place) == null;
+    }
+
+    /** Returns the factory of a class that can be created only from its builder, or null for any other class. */
+    private Access.@Nullable Factory byBuilder(Resolved type, Place place) {
+        if (!lacksPlainConstructor(type.raw())) {
+            return null;
+        }
+        // A separate builder, because the caller reports the problems of the fields.
+        List<Field> fields = OwnedField.of(type, place, f -> true, new ShapeBuilder(Map.of(), Map.of(), null)).stream()
+                .map(OwnedField::field)
+                .toList();
+        try {
+            return MatchingConstructor.find(type.raw(), fields) == null ? BlankInstances.ofBuilder(type.raw()) : null;
+        } catch (InaccessibleObjectException reportedByTheCaller) {
+            return null;
+        }
+    }
+
+    private boolean lacksPlainConstructor(Class<?> raw) {
         return builder.allTypes()
                 && (raw.getEnclosingClass() == null || Modifier.isStatic(raw.getModifiers()))
                 && Stream.of(raw.getDeclaredConstructors())
@@ -116,7 +136,7 @@ final class ClassShapes {
     }
 
     Shape<?> ofObject(Resolved type, Place place) {
-        if (needsArguments(type.raw())) {
+        if (needsArguments(type, place)) {
             RecordShape shape = new RecordShape(type.raw());
             builder.share(type, shape);
             return construct(type, place, shape);
@@ -128,9 +148,11 @@ final class ClassShapes {
 
     private Shape<Object> fill(Resolved type, Place place, ObjectShape shape) {
         Class<?> raw = type.raw();
-        Constructor<?> constructor;
+        Access.Factory factory = byBuilder(type, place);
         try {
-            constructor = raw.getDeclaredConstructor();
+            factory = factory == null ? Access.factory(raw.getDeclaredConstructor()) : factory;
+        } catch (InaccessibleObjectException e) {
+            return closed(raw, place);
         } catch (NoSuchMethodException e) {
             boolean inner = raw.getEnclosingClass() != null && !Modifier.isStatic(raw.getModifiers());
             return builder.problem(
@@ -155,7 +177,7 @@ final class ClassShapes {
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
             members.sort(Comparator.comparing(member -> member.names().stored()));
-            shape.complete(members, Access.factory(constructor));
+            shape.complete(members, factory);
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         }
@@ -212,7 +234,7 @@ final class ClassShapes {
             // This shape is not shared, because other references to the type mean all its variants.
             variants.put(
                     parent.raw(),
-                    needsArguments(parent.raw())
+                    needsArguments(parent, place)
                             ? construct(parent, place, new RecordShape(parent.raw()))
                             : fill(parent, place, new ObjectShape(parent.raw())));
         }

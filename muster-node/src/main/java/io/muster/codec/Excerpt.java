@@ -97,6 +97,7 @@ public final class Excerpt {
                 tree(
                         optional.inner(),
                         ((OptionalShape<Object>) optional).unwrap().apply(value));
+            case AtomicShape atomic -> present(atomic.inner(), atomic.content(value));
             case ArrayShape array -> {
                 int length = Array.getLength(value);
                 yield elements(

@@ -44,6 +44,10 @@ final class JsonInput {
             }
             case SumShape sum -> variant(sum, tree, path);
             case EnumShape<?> constants -> choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+            case AtomicShape atomic -> {
+                Object content = Objects.requireNonNull(value(atomic.inner(), tree, path));
+                yield checked(path, () -> atomic.create(content));
+            }
             case ArrayShape array -> {
                 List<@Nullable Object> elements = elements(array.inner(), tree, path);
                 Object made = Array.newInstance(array.element(), elements.size());

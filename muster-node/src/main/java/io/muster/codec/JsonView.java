@@ -78,6 +78,7 @@ final class JsonView {
                         optional.inner(),
                         ((OptionalShape<Object>) optional).unwrap().apply(value),
                         hidden);
+            case AtomicShape atomic -> present(atomic.inner(), atomic.content(value), hidden);
             case ArrayShape array -> {
                 if (hidden && value instanceof char[] characters) {
                     secrets.add(new String(characters));

@@ -57,7 +57,7 @@ final class RecordShape implements Shape<Object> {
 
     private void checkClass(Object value) {
         // Records are left to fail at the cast, because stored results may contain the message of that exception.
-        if (value.getClass() != type && !type.isRecord()) {
+        if (value.getClass() != type && !type.isRecord() && !type.isInterface()) {
             ObjectShape.checkClass(type, value);
         }
     }

@@ -43,6 +43,7 @@ final class SchemaBuilder {
                     case SumShape sum -> sum(sum);
                     case EnumShape<?> constants -> constants(constants);
                     case OptionalShape<?> optional -> visit(optional.inner());
+                    case AtomicShape atomic -> visit(atomic.inner());
                     case ArrayShape array -> sequence(CommandSchema.LIST, List.of(array.inner()));
                     case CollectionShape collection -> sequence(CommandSchema.LIST, List.of(collection.inner()));
                     case MapShape map -> sequence(CommandSchema.MAP, List.of(map.key(), map.inner()));

@@ -35,6 +35,7 @@ final class SensitiveMembers {
             case ObjectShape object -> visit(object.members());
             case SumShape sum -> sum.variants().values().forEach(this::visit);
             case OptionalShape<?> optional -> visit(optional.inner());
+            case AtomicShape atomic -> visit(atomic.inner());
             case ArrayShape array -> visit(array.inner());
             case CollectionShape collection -> visit(collection.inner());
             case MapShape map -> {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *  array, collection                        [value, ...]
  *  map                                      {key: value, ...}
  *  URI, Currency, Locale                    str
+ *  AtomicLong and its kin                   the content; see {@link AtomicShape}
+ *  Map.Entry                                {"key": key, "value": value}
  *  Date                                     as Instant
  *  JSON types, Object in a map              see {@link JsonLikeShape}
  *  a ValueCodec's type                      bin

@@ -4,6 +4,7 @@ import io.muster.StoredAsJson;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -27,6 +28,8 @@ final class ShapeBuilder {
     private static final int PROBLEMS_MAX = 1_000;
     private static final List<Class<?>> OPTIONALS =
             List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+    private static final List<Class<?>> ENTRIES =
+            List.of(Map.Entry.class, AbstractMap.SimpleEntry.class, AbstractMap.SimpleImmutableEntry.class);
     private static final String OPEN_TYPE_ADVICE =
             "Declare a record, an enum, a sealed interface or a final class instead, or "
                     + UnsupportedTypes.ALTERNATIVES;
@@ -197,6 +200,11 @@ final class ShapeBuilder {
         if (json != null) {
             JpaEntities.check(raw, place);
             Shape<?> shape = JsonTypes.covers(raw) ? json.shape(type, place, this) : TextScalars.TABLE.get(raw);
+            if (shape == null) {
+                shape = ENTRIES.contains(raw)
+                        ? entry(type, place)
+                        : AtomicShape.of(raw, () -> argument(type, 0, place));
+            }
             if (shape != null) {
                 return shape;
             }
@@ -241,6 +249,30 @@ final class ShapeBuilder {
                     OPEN_TYPE_ADVICE);
         }
         return classes.ofObject(type, place);
+    }
+
+    /** Returns the shape of a map entry, which is that of a record with the components key and value. */
+    @SuppressWarnings("NullAway") // an entry may hold null
+    private Shape<?> entry(Resolved type, Place place) {
+        RecordShape shape = new RecordShape(type.raw());
+        boolean immutable = type.raw() == AbstractMap.SimpleImmutableEntry.class;
+        shape.complete(
+                List.of(
+                        new Members.Member(
+                                Names.of("key"),
+                                entry -> ((Map.Entry<?, ?>) entry).getKey(),
+                                null,
+                                argument(type, 0, place)),
+                        new Members.Member(
+                                Names.of("value"),
+                                entry -> ((Map.Entry<?, ?>) entry).getValue(),
+                                null,
+                                argument(type, 1, place))),
+                values -> immutable
+                        ? new AbstractMap.SimpleImmutableEntry<>(values[0], values[1])
+                        : new AbstractMap.SimpleEntry<>(values[0], values[1]));
+        shape.beMutable();
+        return shape;
     }
 
     private Shape<?> map(Containers.Kind<Map<Object, Object>> kind, Resolved type, Place place) {

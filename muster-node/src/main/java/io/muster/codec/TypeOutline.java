@@ -44,6 +44,7 @@ public record TypeOutline(Class<?> type, List<String> members) {
                 parts.addAll(sum.variants().values());
             }
             case OptionalShape<?> optional -> parts.add(optional.inner());
+            case AtomicShape atomic -> parts.add(atomic.inner());
             case ArrayShape array -> parts.add(array.inner());
             case CollectionShape collection -> parts.add(collection.inner());
             case MapShape map -> parts.addAll(List.of(map.key(), map.inner()));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -116,7 +116,7 @@ class CodecProblemsTest {
         single(Orders.class, Kind.NOT_ENCODABLE, "Orders");
         single(new TypeOf<SortedSet<Order2>>() {}.type(), Kind.NOT_ENCODABLE, "SortedSet<Order2>");
         assertEquals("Use java.time.Instant or LocalDate", advice(Calendar.class));
-        assertEquals("Use a plain field: writes are applied one at a time", advice(AtomicLong.class));
+        assertEquals("Use a plain field: writes are applied one at a time", advice(LongAccumulator.class));
     }
 
     private String advice(Class<?> type) {

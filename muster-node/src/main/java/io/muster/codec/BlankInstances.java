@@ -1,0 +1,78 @@
+package io.muster.codec;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates instances of classes that have no constructor without parameters, so that decoding can set their fields. */
+final class BlankInstances {
+    private BlankInstances() {}
+
+    /**
+     * Returns a factory for a class whose constructor takes its builder, as Lombok's {@code @SuperBuilder} generates
+     * it. Returns null for any other class.
+     */
+    static Access.@Nullable Factory ofBuilder(Class<?> type) {
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+            Class<?>[] parameters = constructor.getParameterTypes();
+            Method builder = parameters.length == 1 ? builderMethod(type, parameters[0]) : null;
+            if (builder != null) {
+                Access.Factory make = Access.factory(constructor);
+                Access.Factory newBuilder = Access.factory(builder);
+                Access.Factory built = arguments -> make.make(newBuilder.make());
+                try {
+                    built.make();
+                    return built;
+                } catch (RuntimeException requiresValues) {
+                    return withoutConstructor(type);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Method builderMethod(Class<?> type, Class<?> builder) {
+        return Stream.of(type.getDeclaredMethods())
+                .filter(method -> Modifier.isStatic(method.getModifiers()) && method.getParameterCount() == 0)
+                .filter(method -> method.getReturnType() == builder && builder.getEnclosingClass() == type)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns a factory that runs no constructor of the class, as deserialization does. Returns null if the class has a
+     * transient field, which would stay uninitialized, or if the runtime lacks the module {@code jdk.unsupported}.
+     */
+    static Access.@Nullable Factory withoutConstructor(Class<?> type) {
+        for (Class<?> at = type; at != null; at = at.getSuperclass()) {
+            for (Field field : at.getDeclaredFields()) {
+                if (Modifier.isTransient(field.getModifiers()) && !Modifier.isStatic(field.getModifiers())) {
+                    return null;
+                }
+            }
+        }
+        Constructor<?> blank;
+        try {
+            // A direct reference causes a compiler warning that cannot be suppressed.
+            Class<?> factories = Class.forName("sun.reflect.ReflectionFactory");
+            blank = (Constructor<?>) factories
+                    .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                    .invoke(
+                            factories.getMethod("getReflectionFactory").invoke(null),
+                            type,
+                            Object.class.getConstructor());
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
+        return arguments -> {
+            try {
+                return blank.newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot instantiate " + type.getName(), e);
+            }
+        };
+    }
+}
