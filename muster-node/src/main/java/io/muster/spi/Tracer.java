@@ -35,6 +35,19 @@ public interface Tracer {
         return start(trace, name, attributes);
     }
 
+    /**
+     * Starts a span as a child of the calling thread's current span. If there is none, a tracer that can do so starts
+     * a new trace with this span as its root. By default, the trace is then the one of the key.
+     *
+     * @param trace the key that identifies the trace if there is no parent and the tracer creates no root
+     * @param name the name of the operation
+     * @param attributes the attributes of the span
+     * @return the span, which the caller must end
+     */
+    default Span startInContext(String trace, String name, Map<String, String> attributes) {
+        return start(traceParent(), trace, name, attributes);
+    }
+
     /** {@return the calling thread's current span as a W3C {@code traceparent}, or null if there is none} */
     default @Nullable String traceParent() {
         return null;

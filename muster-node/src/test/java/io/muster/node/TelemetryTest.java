@@ -13,6 +13,7 @@ import io.muster.node.fixture.WithCluster;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class TelemetryTest extends WithCluster {
@@ -77,6 +79,43 @@ final class TelemetryTest extends WithCluster {
             String name = "muster_" + kind + "_latency_microseconds";
             assertTrue(metrics.get(name + "_count") > 0 && metrics.get(name + "_sum") > 0, name);
             assertEquals(metrics.get(name + "_count"), metrics.get(name + "_bucket{le=\"+Inf\"}"));
+        }
+    }
+
+    /** Records the parent of each span. Every thread's current span is that of a request on the tracer's node. */
+    private record ContextTracer(String node, Queue<String> spans) implements Tracer {
+        @Override
+        public Span start(String trace, String name, Map<String, String> attributes) {
+            return start(null, trace, name, attributes);
+        }
+
+        @Override
+        public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
+            return error -> spans.add(name + " below " + parent);
+        }
+
+        @Override
+        public String traceParent() {
+            return node;
+        }
+    }
+
+    @Test
+    void theSpansOfEveryNodeAreBelowThatOfTheCaller() {
+        cluster = Cluster.of(directory, 3).with("muster.log.fsync", "group");
+        cluster.startFirst(3);
+        cluster.awaitVoters(3);
+        cluster.running()
+                .forEach(member ->
+                        member.node().telemetry().export(new ContextTracer(member.id(), spans), (name, micros) -> {}));
+        for (Cluster.Member caller : cluster.running()) {
+            caller.write("a");
+            String below = " below " + caller.id();
+            Await.until(
+                    "the spans of the write on " + caller.id(),
+                    () -> Collections.frequency(spans, "muster.apply" + below) >= 3
+                            && spans.contains("muster.commit" + below));
+            assertTrue(spans.contains("muster.write" + below));
         }
     }
 

@@ -66,6 +66,13 @@ final class OpenTelemetryTracer implements Tracer {
     }
 
     @Override
+    public Span startInContext(String trace, String name, Map<String, String> attributes) {
+        SpanBuilder builder = tracer.spanBuilder(name);
+        attributes.forEach(builder::setAttribute);
+        return new Started(builder.startSpan());
+    }
+
+    @Override
     public @Nullable String traceParent() {
         SpanContext current = io.opentelemetry.api.trace.Span.current().getSpanContext();
         return current.isValid()

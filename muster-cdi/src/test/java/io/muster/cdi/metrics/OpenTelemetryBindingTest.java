@@ -11,7 +11,12 @@ import io.muster.cdi.Write;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.opentelemetry.sdk.metrics.data.MetricData;
@@ -97,7 +102,7 @@ class OpenTelemetryBindingTest {
     }
 
     @Test
-    void aWriteIsOneTraceThatLinksToItsRequestAndMetricsHaveTheirTypes() {
+    void aWriteBelongsToTheTraceOfItsRequestAndMetricsHaveTheirTypes() {
         try (Container application = Container.of(Tally.class, Library.class)) {
             Library library = application.get(Library.class);
             Telemetry telemetry = application.get(Cluster.class).telemetry();
@@ -114,11 +119,11 @@ class OpenTelemetryBindingTest {
             SpanData write = spans.get("muster.write");
             assertEquals(write.getTraceId(), spans.get("muster.commit").getTraceId());
             assertEquals(write.getTraceId(), spans.get("muster.apply").getTraceId());
-            assertEquals(
-                    spans.get("step").getSpanContext(),
-                    write.getLinks().getFirst().getSpanContext());
+            assertEquals(spans.get("step").getSpanId(), write.getParentSpanId());
+            assertEquals(write.getSpanId(), spans.get("muster.commit").getParentSpanId());
+            assertEquals(write.getSpanId(), spans.get("muster.apply").getParentSpanId());
             assertEquals(spans.get("step").getTraceId(), spans.get("next step").getTraceId());
-            assertNotEquals(write.getTraceId(), spans.get("step").getTraceId());
+            assertEquals(write.getTraceId(), spans.get("step").getTraceId());
             assertEquals(StatusCode.ERROR, spans.get("step").getStatus().getStatusCode());
 
             await(() -> library.metrics().containsKey("orders_total"));
@@ -143,6 +148,27 @@ class OpenTelemetryBindingTest {
                         .next();
                 assertEquals(telemetry.buckets().size(), point.getBoundaries().size());
             }
+        }
+    }
+
+    @Test
+    void aWriteWithoutARequestIsAnExportedRootAndAnUnsampledRequestHasNoSpans() {
+        try (Container application = Container.of(Tally.class, Library.class)) {
+            Library library = application.get(Library.class);
+            SpanContext unsampled = SpanContext.createFromRemoteParent(
+                    "1".repeat(32), "2".repeat(16), TraceFlags.getDefault(), TraceState.getDefault());
+            Context.root()
+                    .with(Span.wrap(unsampled))
+                    .wrap(() -> assertEquals(1, application.get(Tally.class).add()))
+                    .run();
+            application.get(Tally.class).add();
+            await(() -> library.spans.getFinishedSpanItems().size() >= 3);
+
+            Map<String, SpanData> spans = library.spans();
+            SpanData write = spans.get("muster.write");
+            assertEquals(SpanContext.getInvalid(), write.getParentSpanContext());
+            assertEquals(write.getSpanId(), spans.get("muster.commit").getParentSpanId());
+            assertEquals(write.getSpanId(), spans.get("muster.apply").getParentSpanId());
         }
     }
 }

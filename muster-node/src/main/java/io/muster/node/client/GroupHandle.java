@@ -178,8 +178,9 @@ public final class GroupHandle implements Group {
 
     private Submitted write(byte[] command, WriteOptions options, Entry entry) {
         Name named = name(options.commandId());
-        Tracer.Span span = metrics.telemetry().startWrite("muster.write", name, named.id, 0);
-        Submitted call = send(command, options, entry, named);
+        Tracer.Span span = metrics.telemetry().startCall(name, named.id);
+        String traceParent = span == null ? null : metrics.telemetry().traceParent(span);
+        Submitted call = send(command, options, entry, named, traceParent);
         if (span != null) {
             var unused = call.future.whenComplete(
                     (result, failure) -> span.end(failure == null ? null : failure.getMessage()));
@@ -187,12 +188,14 @@ public final class GroupHandle implements Group {
         return call;
     }
 
-    private Submitted send(byte[] command, WriteOptions options, Entry entry, Name named) {
+    private Submitted send(
+            byte[] command, WriteOptions options, Entry entry, Name named, @Nullable String traceParent) {
         MusterException refusal = fault(command, named.id, entry);
         if (refusal != null) {
             return refused(named, refusal);
         }
         WriteCall call = call(command, options, named);
+        call.traceParent = traceParent;
         if (entry == Entry.BULK || entry == Entry.BULK_WAITING) {
             Envelope.markBulk(call.envelope);
         }

@@ -43,6 +43,7 @@ public final class NodeTelemetry implements Telemetry {
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final AtomicBoolean warned = new AtomicBoolean();
     private final Tracer tracer = new GuardedTracer();
+    private final WriteParents parents = new WriteParents();
     private final String node;
     private final long sampleEvery;
     private volatile Tracer spans = Tracer.NONE;
@@ -153,22 +154,39 @@ public final class NodeTelemetry implements Telemetry {
         return sampleEvery > 0 && !spans.equals(Tracer.NONE);
     }
 
+    /** Returns the spans under which this node traces its part in the writes of all nodes. */
+    public WriteParents parents() {
+        return parents;
+    }
+
     /**
-     * Starts a tracing span for a write. Sampling depends only on the command id, so all nodes trace the same writes.
+     * Starts the span of a caller's write, in the trace of the calling thread.
      *
-     * @param index the log index, or 0 if there is none yet
      * @return null if the write is not traced
      */
-    public Tracer.@Nullable Span startWrite(String name, String group, CommandId id, long index) {
-        if (!tracesWrites() || Math.floorMod(id.session() + id.sequence(), sampleEvery) != 0) {
-            return null;
+    public Tracer.@Nullable Span startCall(String group, CommandId id) {
+        return tracesWrites() && isSampled(id)
+                ? tracer.startInContext("write/" + id, "muster.write", attributes(group, id))
+                : null;
+    }
+
+    /** Returns a span as a W3C {@code traceparent}, or null if the tracer has no such form. */
+    public @Nullable String traceParent(Tracer.Span span) {
+        Runnable leave = span.activate();
+        try {
+            return tracer.traceParent();
+        } finally {
+            leave.run();
         }
-        Map<String, String> attributes =
-                new TreeMap<>(Map.of("muster.node", node, "muster.group", group, "muster.command", id.toString()));
-        if (index > 0) {
-            attributes.put("muster.index", Long.toString(index));
-        }
-        return tracer().start("write/" + id, name, attributes);
+    }
+
+    /** Sampling depends only on the command id, so a node that has missed the announcement traces the same writes. */
+    private boolean isSampled(CommandId id) {
+        return Math.floorMod(id.session() + id.sequence(), sampleEvery) == 0;
+    }
+
+    private Map<String, String> attributes(String group, CommandId id) {
+        return new TreeMap<>(Map.of("muster.node", node, "muster.group", group, "muster.command", id.toString()));
     }
 
     /** Starts a span for the write in a log entry. Returns null if the entry is not a write or is not sampled. */
@@ -177,7 +195,14 @@ public final class NodeTelemetry implements Telemetry {
             return null;
         }
         try {
-            return startWrite(name, group, Envelope.commandId(entry.payload()), entry.index());
+            CommandId id = Envelope.commandId(entry.payload());
+            String parent = parents.of(id);
+            if (parent == null && !isSampled(id)) {
+                return null;
+            }
+            Map<String, String> attributes = attributes(group, id);
+            attributes.put("muster.index", Long.toString(entry.index()));
+            return tracer.start(parent, "write/" + id, name, attributes);
         } catch (MalformedEnvelopeException e) {
             // Applying the entry reports this.
             return null;
@@ -208,6 +233,11 @@ public final class NodeTelemetry implements Telemetry {
         @Override
         public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
             return new GuardedSpan(guarded(() -> spans.start(parent, trace, name, attributes), Span.NONE));
+        }
+
+        @Override
+        public Span startInContext(String trace, String name, Map<String, String> attributes) {
+            return new GuardedSpan(guarded(() -> spans.startInContext(trace, name, attributes), Span.NONE));
         }
 
         @Override

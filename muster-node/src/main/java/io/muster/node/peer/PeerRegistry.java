@@ -3,6 +3,7 @@ package io.muster.node.peer;
 import io.muster.MusterConfig;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -304,5 +305,16 @@ public final class PeerRegistry {
     public int eagerness(long key) {
         HandshakeInfo last = of(key);
         return last == null ? 0 : last.leaderRank();
+    }
+
+    /** Returns the keys of the peers whose version can receive requests, in ascending order. */
+    public List<Long> acceptingRequests() {
+        return peers.keySet().stream()
+                .filter(key -> {
+                    HandshakeInfo last = of(key);
+                    return last != null && last.requests();
+                })
+                .sorted()
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import io.muster.duty.WakeSignal;
 import io.muster.node.call.CallFuture;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.SystemThreads;
+import io.muster.node.env.WriteParents;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.Payload;
@@ -161,7 +162,12 @@ public final class RequestRouter {
     public void onRequest(long peer, DirectCall.Request request) {
         Function<byte[], CompletableFuture<byte[]>> handler = api.handler(request.topic());
         int bytes = request.payload().size() - request.topicBytes();
-        if (handler == null && request.topic().equals(MemberProbes.TOPIC)) {
+        if (request.topic().equals(WriteParents.TOPIC)) {
+            // Recorded on this thread, so that it precedes the write that follows on the connection.
+            if (node.metrics().telemetry().tracesWrites()) {
+                node.metrics().telemetry().parents().receive(request.body());
+            }
+        } else if (handler == null && request.topic().equals(MemberProbes.TOPIC)) {
             boolean valid = probes.onRequest(peer, request.body());
             respond(peer, new Response(request.token(), valid ? Response.OK : Response.FAILED, Payload.EMPTY));
         } else if (handler == null) {

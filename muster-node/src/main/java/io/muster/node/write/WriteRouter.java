@@ -143,6 +143,7 @@ public final class WriteRouter {
         }
         if (full == null) {
             call.underway = true;
+            TraceAnnouncer.announce(node, call);
             // An earlier attempt may still be on its way to a disk or a socket.
             proposals.propose(call, call.kind, call.attempted ? call.envelope.clone() : call.envelope);
             call.attempted = true;
@@ -163,6 +164,7 @@ public final class WriteRouter {
         long left = Math.min(Integer.MAX_VALUE, Math.max(0, call.deadline - now) / 1_000_000);
         long token = ++tokens;
         Call.Propose propose = new Call.Propose(group, token, (int) left, call.kind.code(), envelope);
+        TraceAnnouncer.announce(node, call);
         if (node.send(leader, propose)) {
             call.underway = true;
             call.attempted = true;

@@ -1,0 +1,33 @@
+package io.muster.node.write;
+
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.WriteParents;
+import io.muster.node.peer.NodePorts;
+import io.muster.wire.DirectCall;
+
+/** Tells all nodes the span of a traced write just before the write is sent, so that their spans join its trace. */
+final class TraceAnnouncer {
+    /** No request has this token in practice, so the refusal of a node of an older version is ignored. */
+    private static final long TOKEN = Long.MIN_VALUE;
+
+    private static final int TIMEOUT_MILLIS = 1000;
+
+    private TraceAnnouncer() {}
+
+    /** Announces a write if it is traced. Runs on the event loop for each attempt, since the id can change. */
+    static void announce(NodePorts node, WriteCall call) {
+        String parent = call.traceParent;
+        if (parent == null) {
+            return;
+        }
+        node.metrics().telemetry().parents().put(call.id, parent);
+        DirectCall.Request notice =
+                DirectCall.Request.of(TOKEN, TIMEOUT_MILLIS, WriteParents.TOPIC, WriteParents.encode(call.id, parent));
+        for (long peer : node.peerAdmission().peerRegistry().acceptingRequests()) {
+            if (node.connected(peer)) {
+                // If the connection is full, that node's spans have a trace of their own.
+                var unused = node.send(peer, notice);
+            }
+        }
+    }
+}
