@@ -153,6 +153,12 @@ Try:
   curl http://127.0.0.1:$last/schedules/latest/records
   $root/muster-cli/muster members --url 127.0.0.1:8081 --token-file $data/token
 
+See the data of a bean, here or in the dashboard's tab Beans:
+  curl -H 'Content-Type: application/json' -d '{"balance":100}' http://127.0.0.1:8081/bank/accounts/ann
+  export MUSTER_URL=127.0.0.1:8081 MUSTER_TOKEN=\$(cat $data/token)
+  $root/muster-cli/muster beans get Bank.balances ann
+  $root/muster-cli/muster beans export Bank bank.json
+
 Start an order and approve it, see which node runs it, kill that node, and watch the order finish on another:
   curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900,"sleepMs":30000,"approvalMs":60000}' http://127.0.0.1:8081/orders/o1
   curl -H 'Content-Type: application/json' -d '{"approved":true}' http://127.0.0.1:8081/orders/o1/approval

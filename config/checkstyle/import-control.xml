@@ -98,8 +98,12 @@
     <allow pkg="io.muster.(raft|spi|codec|config)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
+  <subpackage name="inspect">
+    <allow pkg="io.muster.(spi|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|codec|release)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|codec|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -211,7 +215,7 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="http">
       <allow pkg="com.sun.net.httpserver"/>
@@ -235,7 +239,7 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="extension">

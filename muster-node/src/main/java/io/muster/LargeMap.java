@@ -67,6 +67,13 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
      * @return an immutable view, which at most one other thread may use; read it once and then drop the reference
      */
     public Map<K, V> freeze() {
+        // Freezing counts as reading, so a snapshot and an export may do it at the same time.
+        synchronized (entries) {
+            return newView();
+        }
+    }
+
+    private Map<K, V> newView() {
         FrozenView<K, V> before = frozenView.get();
         if (before != null) {
             before.keepAll();

@@ -65,6 +65,7 @@ public final class MusterCli extends ClusterVerbs {
         line.addSubcommand(new MemberVerbs(cli))
                 .addSubcommand(new PlacementVerbs(cli))
                 .addSubcommand(new ReleaseVerbs(cli))
+                .addSubcommand(new BeanVerbs(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new JobVerbs(cli))

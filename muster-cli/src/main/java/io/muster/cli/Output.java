@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -108,6 +109,17 @@ record Output(PrintWriter out, PrintWriter err, BooleanSupplier json) {
             if (System.nanoTime() - last.get() > 1_000_000_000L) {
                 last.set(System.nanoTime());
                 note(what + ": " + (bytes >> 20) + " MiB");
+            }
+        };
+    }
+
+    /** Returns a receiver of shares from 0 to 1 that reports at most once a second, and at the end. */
+    DoubleConsumer share(String what) {
+        AtomicLong last = new AtomicLong(System.nanoTime());
+        return share -> {
+            if (share >= 1 || System.nanoTime() - last.get() > 1_000_000_000L) {
+                last.set(System.nanoTime());
+                note(what + ": " + (int) (100 * share) + "%");
             }
         };
     }

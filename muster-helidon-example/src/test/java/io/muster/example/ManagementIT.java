@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +53,21 @@ class ManagementIT {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), printed);
         return printed;
+    }
+
+    /** Transfers keep the sum of the balances, so an export from one moment has it too. */
+    private void checkExport(String url) throws IOException, InterruptedException {
+        Path file = directory.resolve("bank.json");
+        muster("beans", "export", "Bank", file.toString(), "--url", url);
+        long sum = Pattern.compile("\"a\\d\":(\\d+)")
+                .matcher(Files.readString(file))
+                .results()
+                .mapToLong(balance -> Long.parseLong(balance.group(1)))
+                .sum();
+        assertEquals(ACCOUNTS * 1_000_000L, sum);
+        assertTrue(Long.parseLong(muster("beans", "get", "Bank.balances", "a1", "--url", url)
+                        .strip())
+                > 1_000_000);
     }
 
     @Test
@@ -89,6 +105,7 @@ class ManagementIT {
                 long before = transfers.get();
                 muster("backup", file, "--url", url);
                 assertTrue(transfers.get() > before);
+                checkExport(url);
             } finally {
                 running.set(false);
                 load.join();

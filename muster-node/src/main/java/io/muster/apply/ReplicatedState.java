@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -420,7 +421,12 @@ public final class ReplicatedState {
      * cost does not depend on the length of the log.
      */
     public long digest() {
-        return releases.isReplica() ? Fingerprint.then(fingerprint, handler.digest()) : 0;
+        return digest(handler::digest);
+    }
+
+    /** Like {@link #digest()}, with another digest of the handler's state. */
+    public long digest(LongSupplier ofHandler) {
+        return releases.isReplica() ? Fingerprint.then(fingerprint, ofHandler.getAsLong()) : 0;
     }
 
     /** Returns the index of the last applied entry, or 0 if there is none. */

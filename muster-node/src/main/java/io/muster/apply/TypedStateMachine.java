@@ -15,9 +15,11 @@ import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.ReleaseFingerprint;
+import io.muster.codec.StateObject;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
+import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A result is a tag byte followed by the value (0) or the exception (1). {@link #apply} is confined to the applier;
  * {@link #encode} and {@link #result} are thread-safe.
  */
-public final class TypedStateMachine implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
+public final class TypedStateMachine
+        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
     private static final byte VALUE = 0;
     private static final byte FAILURE = 1;
 
@@ -274,6 +277,13 @@ public final class TypedStateMachine implements CommandHandler, ApplicationCode.
         return state instanceof MachineState.ByFields saved
                 ? Excerpt.json(new Excerpt(limit).fields(owner, saved.fields(), machine, prefix))
                 : null;
+    }
+
+    @Override
+    public List<StateObject> stateObjects() {
+        return state instanceof MachineState.ByFields saved
+                ? List.of(new StateObject(machine.getClass().getSimpleName(), saved.fields(), machine))
+                : List.of();
     }
 
     @Override

@@ -27,12 +27,26 @@ public final class Excerpt {
     private static final String OPAQUE = "(not shown)";
 
     private final int limit;
-    private int budget = CHARACTERS_MAX;
+    private final int textMax;
+    private final int depthMax;
+    private long budget;
     private int depth;
 
     /** Creates an excerpt that shows at most {@code limit} elements of each collection. */
     public Excerpt(int limit) {
+        this(limit, TEXT_MAX, DEPTH_MAX, CHARACTERS_MAX);
+    }
+
+    private Excerpt(int limit, int textMax, int depthMax, long budget) {
         this.limit = limit;
+        this.textMax = textMax;
+        this.depthMax = depthMax;
+        this.budget = budget;
+    }
+
+    /** Returns an excerpt that cuts no value that can be saved. */
+    static Excerpt uncut() {
+        return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, 2 * Packer.DEPTH_MAX, Integer.MAX_VALUE);
     }
 
     /** Returns a tree of maps, lists and scalars as JSON. */
@@ -77,7 +91,7 @@ public final class Excerpt {
         if (value == null) {
             return null;
         }
-        if (budget <= 0 || depth == DEPTH_MAX) {
+        if (budget <= 0 || depth == depthMax) {
             return OMITTED;
         }
         depth++;
@@ -134,8 +148,8 @@ public final class Excerpt {
         // The services keep the application's encoded values in byte arrays.
         Object shown = value instanceof byte[] bytes ? "(" + bytes.length + " bytes)" : JsonScalars.show(value);
         String text = shown.toString();
-        budget -= Math.min(text.length(), TEXT_MAX);
-        return text.length() <= TEXT_MAX ? shown : text.substring(0, TEXT_MAX) + more(text.length() - TEXT_MAX);
+        budget -= Math.min(text.length(), textMax);
+        return text.length() <= textMax ? shown : text.substring(0, textMax) + more(text.length() - textMax);
     }
 
     private Object members(Members members, Object value) {

@@ -147,9 +147,14 @@ final class JsonView {
     }
 
     private Object variant(SumShape sum, Object value, boolean hidden) {
-        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        Class<?> type = variantOf(value);
         Shape<?> shape = Objects.requireNonNull(sum.variants().get(type));
         return variant(type, present(shape, value, hidden));
+    }
+
+    /** Returns the class by which a sealed type knows a value. */
+    static Class<?> variantOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }
 
     static Object variant(Class<?> type, @Nullable Object body) {

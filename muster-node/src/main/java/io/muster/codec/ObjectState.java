@@ -112,6 +112,16 @@ public final class ObjectState {
         return sum;
     }
 
+    /** Like {@link #digest}, but a large field counts only by its number of elements, which bounds the cost. */
+    public long boundedDigest(Object instance) {
+        check(instance);
+        long sum = fields.size();
+        for (StateField field : fields) {
+            sum = Digests.then(sum, field.boundedDigest(instance));
+        }
+        return sum;
+    }
+
     /**
      * Returns a handle that saves and restores the state of a newly constructed object.
      *

@@ -86,6 +86,14 @@ public final class StateField {
         }
     }
 
+    /** Returns the digest of a small value, and of a large one only its number of elements. */
+    long boundedDigest(Object instance) {
+        Object value = getter.get(instance);
+        return ValueCount.isSmall(codec.shape(), value)
+                ? digest(instance)
+                : Digests.then(idDigest, ValueCount.elements(codec.shape(), value));
+    }
+
     long digest(Object instance) {
         return Digests.then(idDigest, codec.digest(getter.get(instance)));
     }

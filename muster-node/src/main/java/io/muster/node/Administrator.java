@@ -12,6 +12,7 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
+import io.muster.inspect.ReplicaAccess;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.Request;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lost reply therefore costs only another request. Runs on the caller's thread.
  */
-final class Administrator implements Administration {
+final class Administrator implements Administration, ReplicaAccess.Provider {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
     /** The pause before a refused membership change or leadership transfer is requested again. */
@@ -74,6 +75,7 @@ final class Administrator implements Administration {
     private final RemoteSnapshots snapshots;
     private final OperationalEvents events;
     private final StateAdoption adoption;
+    private final ReplicaAccess replicas;
 
     Administrator(
             NodeComponents parts,
@@ -82,6 +84,7 @@ final class Administrator implements Administration {
             RemoteSnapshots snapshots,
             StateAdoption adoption) {
         this.adoption = adoption;
+        this.replicas = new LocalReplicas(parts);
         this.mover = mover;
         this.snapshots = snapshots;
         this.parts = parts;
@@ -167,6 +170,11 @@ final class Administrator implements Administration {
     @Override
     public StateExcerpt state(String group, String prefix, int limit, Duration timeout) {
         return new ReplicaInspection(new BackupCall(parts, loop, timeout), group).state(prefix, limit);
+    }
+
+    @Override
+    public ReplicaAccess replicas() {
+        return replicas;
     }
 
     @Override

@@ -161,26 +161,31 @@ final class ReplicaInspection {
 
     Administration.StateExcerpt state(String prefix, int limit) {
         checkLimit(limit);
-        if (group.state().none()) {
-            throw unshown("this node is a witness. Call another member");
-        }
-        if (ReleasedState.isStandby(group.state())) {
-            throw unshown("this node is on standby. Call one that runs the active release");
-        }
+        requireState(group);
         return group.handle().read(Consistency.LOCAL, call.remaining(), () -> {
             String json = group.state().handler().showState(prefix, limit);
             if (json == null) {
-                throw unshown("it is not kept in fields that Muster saves. Query it in the application");
+                throw unshown(group, "it is not kept in fields that Muster saves. Query it in the application");
             }
             return new Administration.StateExcerpt(group.state().applied(), json);
         });
     }
 
-    private ServiceException unshown(String why) {
+    /** Refuses to show the state of a group that this node does not apply. */
+    static void requireState(LocalGroup group) {
+        if (group.state().none()) {
+            throw unshown(group, "this node is a witness. Call another member");
+        }
+        if (ReleasedState.isStandby(group.state())) {
+            throw unshown(group, "this node is on standby. Call one that runs the active release");
+        }
+    }
+
+    private static ServiceException unshown(LocalGroup group, String why) {
         return new ServiceException(
                 "MUSTER-0756",
                 ServiceException.Reason.CONFLICT,
-                "the state of group '" + name + "' cannot be shown: " + why);
+                "the state of group '" + group.handle().name() + "' cannot be shown: " + why);
     }
 
     private static void checkLimit(int limit) {

@@ -4,6 +4,7 @@ import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
+import io.muster.inspect.ReplicaAccess;
 import io.muster.service.internal.json.Json;
 import io.muster.service.management.internal.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -53,10 +54,10 @@ public class StatusResource {
     @Produces(MediaType.APPLICATION_JSON)
     public String status(@QueryParam("group") @Nullable String group) {
         if (group == null) {
-            return json(cluster.status(), cluster.administration());
+            return json(cluster.glance().group());
         }
         try {
-            return json(cluster.status(group), cluster.administration());
+            return json(group);
         } catch (IllegalArgumentException e) {
             throw new NotFoundException(
                     Response.status(Response.Status.NOT_FOUND)
@@ -67,7 +68,12 @@ public class StatusResource {
         }
     }
 
-    private static String json(ClusterStatus status, Administration administration) {
+    private String json(String group) {
+        Administration administration = cluster.administration();
+        // Anyone may call this resource, so it must not hash a large state.
+        ClusterStatus status = ReplicaAccess.of(administration)
+                .map(replicas -> replicas.boundedStatus(group))
+                .orElseGet(() -> cluster.status(group));
         return json(status, administration.release(status.group()));
     }
 

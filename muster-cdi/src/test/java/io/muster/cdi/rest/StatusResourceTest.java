@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
 import io.muster.Member;
+import io.muster.cdi.Cluster;
+import io.muster.cdi.Container;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Write;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,5 +65,34 @@ class StatusResourceTest {
                 "\"release\":{\"active\":\"a1\",\"openedIndex\":4,\"next\":\"b2\",\"progress\":\"loading the state\","
                         + "\"nodes\":[{\"id\":\"n1\",\"release\":\"b2\",\"standby\":true}]}}",
                 StatusResource.json(status, Optional.of(release)).replaceFirst(".*\"reason\":null,", ""));
+    }
+
+    @Replicated
+    public static class Numbers {
+        private final List<Integer> all = new ArrayList<>();
+
+        @Write
+        public void add(int count) {
+            all.addAll(Collections.nCopies(count, 1));
+        }
+    }
+
+    @Test
+    void theDigestIsThatOfTheWholeStateOnlyWhileItIsSmall() {
+        try (Container application = Container.of(Numbers.class)) {
+            Cluster cluster = application.get(Cluster.class);
+            for (int count : List.of(10, 30_000)) {
+                application.get(Numbers.class).add(count);
+                ClusterStatus whole;
+                String json;
+                // While a batch is applied, either status may repeat an earlier one.
+                do {
+                    whole = cluster.status();
+                    json = new StatusResource(cluster).status(null);
+                } while (whole.appliedIndex() < cluster.glance().commitIndex()
+                        || !json.contains("\"appliedIndex\":" + whole.appliedIndex() + ","));
+                assertEquals(count == 10, json.contains("%016x".formatted(whole.digest())), json);
+            }
+        }
     }
 }

@@ -166,7 +166,8 @@ public final class StatusView {
         return status(group, seen, state, new GroupStateMachine.Digest(state.applied(), 0), now);
     }
 
-    private ClusterStatus status(
+    /** Returns the group's status at the index of a digest that the caller has computed. */
+    public ClusterStatus status(
             String group, PublishedStatus seen, GroupStateMachine state, GroupStateMachine.Digest digest, long now) {
         Status status = seen.status();
         long contact = contactNanos(status, now);

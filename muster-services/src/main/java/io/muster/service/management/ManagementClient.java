@@ -339,6 +339,11 @@ public final class ManagementClient implements AutoCloseable {
         return new NodeOperations(endpoints);
     }
 
+    /** {@return the calls that look up, page through and export the data of beans} */
+    public BeanOperations beanOperations() {
+        return new BeanOperations(endpoints, null, false);
+    }
+
     /** {@return the calls that show the application's releases, and end the wait of a switch} */
     public ReleaseOperations releaseOperations() {
         return new ReleaseOperations(endpoints);

@@ -2,6 +2,8 @@ package io.muster.testing.host;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
+import io.muster.codec.StateObject;
+import io.muster.inspect.Inspectable;
 import io.muster.raft.InvariantViolation;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -12,6 +14,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A command handler decorator that reports the results and state of one replica incarnation to its
  * {@link ReplicaComparison}.
  */
-final class WatchedHandler implements CommandHandler, ApplicationCode.Provider {
+final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, Inspectable {
     private final CommandHandler replica;
     private final String incarnation;
     private final ReplicaComparison comparison;
@@ -163,6 +167,16 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider {
     @Override
     public @Nullable String showCommand(byte[] command) {
         return replica.showCommand(command);
+    }
+
+    @Override
+    public List<StateObject> stateObjects() {
+        return Inspectable.of(replica).stateObjects();
+    }
+
+    @Override
+    public OptionalLong boundedDigest() {
+        return Inspectable.of(replica).boundedDigest();
     }
 
     @Override

@@ -10,9 +10,12 @@ import io.muster.codec.Frozen;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
+import io.muster.codec.ObjectState;
 import io.muster.codec.Packer;
 import io.muster.codec.ReleaseFingerprint;
+import io.muster.codec.StateObject;
 import io.muster.codec.Unpacker;
+import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -25,11 +28,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
  * the list, because no command before it is applied again.
  */
-public final class BeanStateMachine implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
+public final class BeanStateMachine
+        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
     /** The version of the state's encoding. The oldest encoding has the log time in its place. */
     private static final int FORM = 2;
     /** The marker before the list of commands. It cannot be the name of a bean. */
@@ -205,9 +211,25 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
 
     @Override
     public long digest() {
+        return digest(ObjectState::digest);
+    }
+
+    @Override
+    public OptionalLong boundedDigest() {
+        return OptionalLong.of(digest(ObjectState::boundedDigest));
+    }
+
+    @Override
+    public List<StateObject> stateObjects() {
+        return beans.stream()
+                .map(bean -> new StateObject(bean.name(), bean.state(), plain.of(bean)))
+                .toList();
+    }
+
+    private long digest(ToLongBiFunction<ObjectState, Object> ofBean) {
         long sum = 0;
         for (ReplicatedBean<?> bean : beans) {
-            sum = sum * 0x9e3779b97f4a7c15L + digest(bean);
+            sum = sum * 0x9e3779b97f4a7c15L + digest(bean, ofBean);
         }
         return sum;
     }
@@ -216,7 +238,7 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
     public SortedMap<String, Long> digests() {
         SortedMap<String, Long> byBean = new TreeMap<>();
         for (ReplicatedBean<?> bean : beans) {
-            byBean.put(bean.name(), digest(bean));
+            byBean.put(bean.name(), digest(bean, ObjectState::digest));
         }
         return byBean;
     }
@@ -338,9 +360,9 @@ public final class BeanStateMachine implements CommandHandler, ApplicationCode.P
         }
     }
 
-    private long digest(ReplicatedBean<?> bean) {
+    private long digest(ReplicatedBean<?> bean, ToLongBiFunction<ObjectState, Object> ofBean) {
         try {
-            return bean.state().digest(plain.of(bean));
+            return ofBean.applyAsLong(bean.state(), plain.of(bean));
         } catch (NotEncodableException e) {
             // A value that cannot be encoded, such as a cycle, exists on every replica and must not halt one.
             return e.path().hashCode();

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Identifies callers by bearer token or by the container's roles. */
 final class Access {
     /** The reads that show the application's data. */
-    private static final Set<String> ADMIN_READS = Set.of("log", "state");
+    private static final Set<String> ADMIN_READS =
+            Set.of("log", "state", "state/digest", "beans", "beans/entries", "beans/entry");
 
     private static final Set<String> OPERATOR_CHANGES = Set.of(
             "members/add",

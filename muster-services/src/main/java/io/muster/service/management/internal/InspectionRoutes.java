@@ -1,9 +1,11 @@
 package io.muster.service.management.internal;
 
 import io.muster.Administration;
+import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.service.Services;
 import io.muster.service.internal.json.Json;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,9 @@ public final class InspectionRoutes {
 
     /** The same for an {@link Administration.StateExcerpt}. */
     public record StateExcerpt(long appliedIndex, @Nullable Object state) {}
+
+    /** The digest of a whole replica, in hexadecimal. */
+    public record StateDigest(long appliedIndex, String digest) {}
 
     private final Services services;
     private final MusterNode node;
@@ -46,6 +51,12 @@ public final class InspectionRoutes {
                         "Shows an excerpt of this node's replica.",
                         StateExcerpt.class,
                         this::state),
+                Route.get(
+                        "state/digest",
+                        "group",
+                        "Hashes the whole state of this node's replica, while its writes wait.",
+                        StateDigest.class,
+                        this::digest),
                 Route.get("metrics", "", "Returns this node's metrics by name.", Map.class, in -> node.metrics()),
                 Route.get(
                         "health",
@@ -67,6 +78,11 @@ public final class InspectionRoutes {
                         each.index(), each.term(), each.kind(), each.bytes(), Json.parseExactly(each.json())))
                 .toList();
         return new LogPage(page.firstIndex(), page.lastIndex(), page.commitIndex(), entries);
+    }
+
+    private StateDigest digest(Arguments in) {
+        ClusterStatus status = node.status(ClusterRoutes.group(node, in));
+        return new StateDigest(status.appliedIndex(), HexFormat.of().toHexDigits(status.digest()));
     }
 
     private StateExcerpt state(Arguments in) {

@@ -42,6 +42,7 @@ public final class ManagementApi {
             "form.js",
             "queues.js",
             "jobs.js",
+            "beans.js",
             "stored-schedules.js");
     private static final Map<String, String> FILES =
             Map.of("index.html", "text/html", "app.css", "text/css", "icon.svg", "image/svg+xml");
@@ -88,6 +89,7 @@ public final class ManagementApi {
         List<Route> all = new ArrayList<>(new ClusterRoutes(services, started).routes());
         all.addAll(new ServiceRoutes(services).routes());
         all.addAll(new InspectionRoutes(services).routes());
+        all.addAll(new BeanRoutes(node).routes());
         all.add(Route.list(
                 "config",
                 "",

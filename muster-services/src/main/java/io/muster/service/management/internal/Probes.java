@@ -4,7 +4,9 @@ import io.muster.ClusterStatus;
 import io.muster.GroupException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.NotReadyException;
 import io.muster.Outcome;
+import io.muster.inspect.ReplicaAccess;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.json.Json;
@@ -135,6 +137,14 @@ public final class Probes {
         return ApiResponse.json(up ? 200 : 503, Map.of("status", up ? "UP" : "DOWN", "checks", checks));
     }
 
+    private ClusterStatus boundedStatus(String group) {
+        try {
+            return ReplicaAccess.of(node.administration()).orElseThrow().boundedStatus(group);
+        } catch (NotReadyException starting) {
+            return node.glance(group);
+        }
+    }
+
     private ApiResponse status(String query) {
         String group = Stream.of(query.split("&", -1))
                 .filter(pair -> pair.startsWith("group="))
@@ -143,7 +153,7 @@ public final class Probes {
                 .orElseGet(() -> ClusterRoutes.groups(node).getFirst().group());
         ClusterStatus status;
         try {
-            status = node.status(group);
+            status = boundedStatus(group);
         } catch (IllegalArgumentException | GroupException e) {
             return refusal(404, "this node has no such group: omit the parameter for the main group");
         }

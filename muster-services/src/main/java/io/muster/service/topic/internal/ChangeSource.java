@@ -3,6 +3,8 @@ package io.muster.service.topic.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
+import io.muster.codec.StateObject;
+import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.service.internal.Driver;
@@ -20,6 +22,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>While the outbox is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,
  * which MessagePack never uses, the number of events, and the length and the bytes of each.
  */
-public final class ChangeSource implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider {
+public final class ChangeSource
+        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
     static final long OUTBOX_BYTES_MAX = 32L << 20;
 
     private static final int WITH_OUTBOX = 0xC1;
@@ -212,6 +216,16 @@ public final class ChangeSource implements CommandHandler, ApplicationCode.Provi
     @Override
     public @Nullable String showCommand(byte[] command) {
         return handler.showCommand(command);
+    }
+
+    @Override
+    public List<StateObject> stateObjects() {
+        return Inspectable.of(handler).stateObjects();
+    }
+
+    @Override
+    public OptionalLong boundedDigest() {
+        return Inspectable.of(handler).boundedDigest();
     }
 
     @Override

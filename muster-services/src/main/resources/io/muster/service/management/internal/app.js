@@ -1,5 +1,6 @@
 // The dashboard: its frame and its simpler views.
 import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { beanData } from './beans.js';
 import { execution } from './execution.js';
 import { jobs } from './jobs.js';
 import { queues } from './queues.js';
@@ -232,6 +233,7 @@ async function config() {
 
 const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
+  { id: 'beans', title: 'Beans', draw: beanData, admin: true },
   { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
   { id: 'execution', tab: 'workflows', path: /^#\/workflows\/[^/]+\/./, draw: execution, service: 'workflows' },
   { id: 'jobs', title: 'Jobs', draw: jobs, service: 'workflows' },
@@ -244,7 +246,7 @@ const VIEWS = [
 ];
 
 function frame(node) {
-  const offered = node ? VIEWS.filter(view => !view.service || node.services.includes(view.service)) : [];
+  const offered = node ? VIEWS.filter(view => (!view.service || node.services.includes(view.service)) && (!view.admin || node.admin)) : [];
   const current = offered.find(view => view.path?.test(location.hash) ?? '#/' + view.id === location.hash) ?? offered[0];
   show('tabs', ...offered.filter(view => view.title).map(view => Object.assign(element('a', '', view.title),
     { href: '#/' + view.id, ariaCurrent: view.id === (current.tab ?? current.id) ? 'page' : null })));

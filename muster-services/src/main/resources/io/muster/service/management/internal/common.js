@@ -69,8 +69,8 @@ function exact(key, value, context) {
   return JSON.rawJSON(context.source);
 }
 
-/** Sends a request. A parameter whose value is an array is repeated; the body is JSON text. */
-export async function send(path, parameters = {}, method = 'GET', body = undefined) {
+/** Sends a request. A parameter whose value is an array is repeated; the body is JSON text. A signal replaces the timeout. */
+export async function send(path, parameters = {}, method = 'GET', body = undefined, signal = undefined) {
   const token = sessionStorage.getItem('muster-token');
   const query = Object.entries(parameters).flatMap(([name, value]) => [value].flat().map(each => [name, each]));
   const response = await fetch(path + '?' + new URLSearchParams(query), {
@@ -81,7 +81,7 @@ export async function send(path, parameters = {}, method = 'GET', body = undefin
       ...(token && { Authorization: 'Bearer ' + token }),
       ...(body && { 'Content-Type': 'application/json' }),
     },
-    signal: AbortSignal.timeout(method === 'GET' ? 10_000 : 40_000),
+    signal: signal ?? AbortSignal.timeout(method === 'GET' ? 10_000 : 40_000),
   });
   if (response.ok) return response;
   const failure = await response.json().catch(() => null);

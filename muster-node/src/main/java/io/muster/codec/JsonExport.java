@@ -1,0 +1,172 @@
+package io.muster.codec;
+
+import io.muster.LargeMap;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The fields of a bean at one moment, which can be written as a JSON object while the bean changes.
+ *
+ * <p>It captures what {@link Frozen} does: only the references of a large collection of immutable elements, and
+ * nothing of a {@link LargeMap} of them. Everything else is written to a spool at once.
+ */
+public final class JsonExport {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private interface Content {
+        void write(JsonWriter to) throws IOException;
+    }
+
+    /** A collection that is written later, after so many bytes of the spool. */
+    private record Deferred(long position, Content content) {}
+
+    private final List<Deferred> deferred = new ArrayList<>();
+    private long spooled;
+    private long lines;
+
+    private JsonExport() {}
+
+    /**
+     * Captures the fields of an object, which must not change meanwhile.
+     *
+     * @param spool receives the part that cannot wait, with sensitive values masked
+     * @throws NotEncodableException if a value is nested too deeply
+     */
+    public static JsonExport capture(StateObject object, OutputStream spool) throws IOException {
+        JsonExport export = new JsonExport();
+        Writer text = utf8(export.new Counted(spool));
+        JsonWriter out = export.new Capture(text);
+        text.write('{');
+        boolean first = true;
+        for (Map.Entry<String, FieldView> field : object.fields().entrySet()) {
+            out.separate(first, 0);
+            first = false;
+            out.name(field.getKey());
+            FieldView view = field.getValue();
+            try {
+                if (view.sensitive()) {
+                    out.tree(Masks.HIDDEN);
+                } else {
+                    out.value(view.shape(), view.value(), 0);
+                }
+            } catch (NotEncodableException e) {
+                throw NotEncodableException.of(object.name() + "." + field.getKey(), e);
+            }
+        }
+        text.write('}');
+        text.flush();
+        return export;
+    }
+
+    private static Writer utf8(OutputStream out) {
+        return new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), BUFFER_BYTES);
+    }
+
+    /** Returns the number of line breaks in the JSON: one before each field, and one before each of its elements. */
+    public long lineBreaks() {
+        return lines;
+    }
+
+    /** Writes the JSON, once and on any thread. {@code spool} supplies the bytes that the capture has written. */
+    public void write(InputStream spool, OutputStream out) throws IOException {
+        Writer text = utf8(out);
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long copied = 0;
+        for (Deferred part : deferred) {
+            copy(spool, out, part.position - copied, buffer);
+            copied = part.position;
+            part.content.write(new JsonWriter(text));
+            text.flush();
+        }
+        copy(spool, out, spooled - copied, buffer);
+    }
+
+    private static void copy(InputStream in, OutputStream out, long count, byte[] buffer) throws IOException {
+        for (long left = count; left > 0; left -= buffer.length) {
+            int length = (int) Math.min(left, buffer.length);
+            if (in.readNBytes(buffer, 0, length) < length) {
+                throw new IOException("the spool of an export has ended early");
+            }
+            out.write(buffer, 0, length);
+        }
+    }
+
+    /** Writes what cannot wait, and keeps the rest. */
+    private final class Capture extends JsonWriter {
+        private final Writer text;
+
+        Capture(Writer text) {
+            super(text);
+            this.text = text;
+        }
+
+        @Override
+        void elements(Shape<?> inner, Collection<?> values, int depth) throws IOException {
+            if (canWait(values.size(), inner)) {
+                List<?> held = Arrays.asList(values.toArray());
+                defer(held.size(), depth, to -> to.elements(inner, held, depth));
+            } else {
+                super.elements(inner, values, depth);
+            }
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // the map is only read
+        void entries(MapShape shape, Map<?, ?> map, boolean names, int depth) throws IOException {
+            if (canWait(map.size(), shape.key()) && canWait(map.size(), shape.inner())) {
+                Map<?, ?> held =
+                        map instanceof LargeMap<?, ?> large ? large.freeze() : Pairs.of((Map<Object, Object>) map);
+                defer(map.size(), depth, to -> to.entries(shape, held, names, depth));
+            } else {
+                super.entries(shape, map, names, depth);
+            }
+        }
+
+        private static boolean canWait(int size, Shape<?> element) {
+            return size >= Frozen.ELEMENTS_MIN && element.immutable(new HashSet<>());
+        }
+
+        private void defer(int size, int depth, Content content) throws IOException {
+            text.flush();
+            deferred.add(new Deferred(spooled, content));
+            lines += depth == 0 ? size : 0;
+        }
+
+        @Override
+        void newLine() throws IOException {
+            lines++;
+            super.newLine();
+        }
+    }
+
+    /** Counts the bytes of the spool. */
+    private final class Counted extends OutputStream {
+        private final OutputStream spool;
+
+        Counted(OutputStream spool) {
+            this.spool = spool;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            spool.write(bytes, offset, length);
+            spooled += length;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.muster.codec;
+
+import java.lang.reflect.Array;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bean or a state machine, as an administrator sees it. The caller must prevent changes to the instance while it
+ * uses the fields.
+ *
+ * @param name the name of the bean, or the simple name of the state machine's class
+ * @param state the fields that Muster saves
+ * @param instance the replica's instance
+ */
+public record StateObject(String name, ObjectState state, Object instance) {
+    /** Returns the fields by name. If a class and its superclass use one name, the second has its class as a prefix. */
+    public Map<String, FieldView> fields() {
+        Map<String, FieldView> views = new LinkedHashMap<>();
+        for (StateField field : state.fields()) {
+            String simple = field.names().current();
+            views.put(views.containsKey(simple) ? field.id() : simple, new FieldView(field, field.value(instance)));
+        }
+        return views;
+    }
+
+    /** Returns a collection itself, or a view of an array of any type. */
+    static Collection<?> elementsOf(Object value) {
+        return value instanceof Collection<?> collection
+                ? collection
+                : new AbstractList<@Nullable Object>() {
+                    @Override
+                    public @Nullable Object get(int index) {
+                        return Array.get(value, index);
+                    }
+
+                    @Override
+                    public int size() {
+                        return Array.getLength(value);
+                    }
+                };
+    }
+}

@@ -1,0 +1,28 @@
+package io.muster.inspect;
+
+import io.muster.codec.StateObject;
+import io.muster.spi.CommandHandler;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * A handler whose state is in fields that Muster saves. A handler that wraps another asks that one. The methods are
+ * called while no command is being applied.
+ */
+public interface Inspectable {
+    /** Returns the beans, or the state machine, that hold the state. */
+    List<StateObject> stateObjects();
+
+    /**
+     * Returns a digest whose cost does not grow with the state, or nothing if the handler has none. For a small state
+     * it equals {@link CommandHandler#digest}.
+     */
+    default OptionalLong boundedDigest() {
+        return OptionalLong.empty();
+    }
+
+    /** Returns the view of any handler. It is empty if Muster does not know the handler's state. */
+    static Inspectable of(CommandHandler handler) {
+        return handler instanceof Inspectable known ? known : List::of;
+    }
+}

@@ -1,0 +1,40 @@
+package io.muster.inspect;
+
+import io.muster.Administration;
+import io.muster.ClusterStatus;
+import io.muster.Consistency;
+import io.muster.codec.StateObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Reads the replicas of one node. Thread-safe. */
+public interface ReplicaAccess {
+    /**
+     * Returns a group's status at a cost that does not grow with the state. Its digest covers a large field of a bean
+     * only by its size, and is 0 if the application computes it slowly.
+     */
+    ClusterStatus boundedStatus(String group);
+
+    /** Returns the names of the beans, or of the state machine, whose state this node holds in a group. */
+    List<String> stateNames(String group);
+
+    /**
+     * Runs a query while no command of the group is applied.
+     *
+     * @param query receives the objects that hold the state, and the index of the last entry that they include
+     */
+    <T> T read(String group, Consistency level, Duration timeout, BiFunction<List<StateObject>, Long, T> query);
+
+    /** Returns the access that belongs to a node's administration, or nothing for an application's test double. */
+    static Optional<ReplicaAccess> of(Administration administration) {
+        return administration instanceof Provider provider ? Optional.of(provider.replicas()) : Optional.empty();
+    }
+
+    /** The administration of a real node. */
+    interface Provider {
+        /** Returns the access to the node's replicas. */
+        ReplicaAccess replicas();
+    }
+}

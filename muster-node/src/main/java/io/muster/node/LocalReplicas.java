@@ -1,0 +1,65 @@
+package io.muster.node;
+
+import io.muster.ClusterStatus;
+import io.muster.Consistency;
+import io.muster.codec.StateObject;
+import io.muster.inspect.Inspectable;
+import io.muster.inspect.ReplicaAccess;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.state.BoundedDigest;
+import io.muster.node.state.GroupStateMachine;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.BiFunction;
+
+/** Implements {@link ReplicaAccess} for a running node, on the caller's thread. */
+final class LocalReplicas implements ReplicaAccess {
+    private final NodeComponents parts;
+
+    /** The keys are weak, so the entry of a deleted group goes with it. */
+    private final Map<GroupStateMachine, BoundedDigest> digests = Collections.synchronizedMap(new WeakHashMap<>());
+
+    LocalReplicas(NodeComponents parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public ClusterStatus boundedStatus(String name) {
+        LocalGroup group = parts.table().require(name);
+        GroupStateMachine.Digest digest = digests.computeIfAbsent(
+                        group.state(), state -> new BoundedDigest(parts.environment()::nanoTime))
+                .of(group.state());
+        return parts.view()
+                .status(
+                        name,
+                        group.driver().snapshot(),
+                        group.state(),
+                        digest,
+                        parts.environment().nanoTime());
+    }
+
+    @Override
+    public List<String> stateNames(String name) {
+        return objects(parts.table().require(name)).stream()
+                .map(StateObject::name)
+                .toList();
+    }
+
+    @Override
+    public <T> T read(String name, Consistency level, Duration timeout, BiFunction<List<StateObject>, Long, T> query) {
+        LocalGroup group = parts.table().require(name);
+        ReplicaInspection.requireState(group);
+        return group.handle().read(level, timeout, () -> {
+            // A switch of the release may have happened during the wait.
+            ReplicaInspection.requireState(group);
+            return query.apply(objects(group), group.state().applied());
+        });
+    }
+
+    private static List<StateObject> objects(LocalGroup group) {
+        return Inspectable.of(group.state().handler()).stateObjects();
+    }
+}

@@ -1,0 +1,201 @@
+package io.muster.service.management;
+
+import io.muster.Outcome;
+import io.muster.service.internal.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the data of replicated beans through the management API, with {@link io.muster.Sensitive} values masked. A
+ * state machine whose fields Muster saves counts as a bean. Each call needs the role {@code muster-admin}, and throws
+ * {@link ManagementException} if it fails. This class is immutable.
+ *
+ * @see ManagementClient#beanOperations
+ */
+public final class BeanOperations {
+    private static final Pattern LINES = Pattern.compile(",\"lines\":(\\d{1,18}),\"fields\":");
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final Endpoints endpoints;
+    private final @Nullable String group;
+    private final boolean local;
+
+    /**
+     * A bean.
+     *
+     * @param name its name
+     * @param group the group that holds it
+     * @param fields the fields that Muster saves
+     */
+    public record BeanInfo(String name, String group, List<FieldInfo> fields) {
+        /** Creates a description with an unmodifiable copy of {@code fields}. */
+        public BeanInfo {
+            fields = List.copyOf(fields);
+        }
+    }
+
+    /**
+     * A field of a bean.
+     *
+     * @param name its name
+     * @param type its declared type, without packages
+     * @param size its number of elements; -1 if it is sensitive, null, or no map, collection or array
+     * @param sensitive whether its whole value is masked
+     */
+    public record FieldInfo(String name, String type, int size, boolean sensitive) {}
+
+    /**
+     * An entry of a field. Large values are cut.
+     *
+     * @param key as JSON: the key of a map, the element of a set, or a position; {@code null} if the field has no size
+     * @param value the value as JSON
+     */
+    public record Entry(String key, String value) {}
+
+    /**
+     * Consecutive entries of a field.
+     *
+     * @param appliedIndex the last log entry that the page includes
+     * @param size as in {@link FieldInfo}
+     * @param next the offset of the next page, or 0 if this is the last
+     * @param entries the entries, in the field's order of iteration
+     */
+    public record Page(long appliedIndex, int size, int next, List<Entry> entries) {
+        /** Creates a page with an unmodifiable copy of {@code entries}. */
+        public Page {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    BeanOperations(Endpoints endpoints, @Nullable String group, boolean local) {
+        this.endpoints = endpoints;
+        this.group = group;
+        this.local = local;
+    }
+
+    /** {@return these operations for the beans of one group, which matters if several groups have one name} */
+    public BeanOperations inGroup(String name) {
+        return new BeanOperations(endpoints, name, local);
+    }
+
+    /** {@return these operations on the answering node's replica as it is, which needs no quorum but may be stale} */
+    public BeanOperations local() {
+        return new BeanOperations(endpoints, group, true);
+    }
+
+    /** {@return the beans with their fields} */
+    public List<BeanInfo> list() {
+        return endpoints.list(BeanInfo.class, "beans", "group", group, "local", local);
+    }
+
+    /**
+     * Returns a page of a field. Writes between two calls can shift the entries; an {@link #export} is consistent.
+     *
+     * @param bean the name of the bean
+     * @param field the name of the field
+     * @param offset 0, or {@link Page#next} of the previous page
+     * @param limit the maximum number of entries, 1 to 1,000
+     * @return the page, which also ends after about 1 MiB
+     */
+    public Page page(String bean, String field, int offset, int limit) {
+        return page(endpoints.get(
+                Map.class,
+                "beans/entries",
+                "bean",
+                bean,
+                "field",
+                field,
+                "offset",
+                offset,
+                "limit",
+                limit,
+                "group",
+                group,
+                "local",
+                local));
+    }
+
+    /**
+     * Looks up a key of a map, an element of a set, or a position in any other collection or array.
+     *
+     * @param bean the name of the bean
+     * @param field the name of the field
+     * @param key the plain text of a string, number, enum or time, and JSON for any other type
+     * @return the entry, or nothing if the key is absent
+     */
+    public Optional<Entry> find(String bean, String field, String key) {
+        Map<?, ?> found = endpoints.get(
+                Map.class, "beans/entry", "bean", bean, "field", field, "key", key, "group", group, "local", local);
+        return page(found).entries().stream().findFirst();
+    }
+
+    private static Page page(Map<?, ?> page) {
+        List<?> entries = Json.as(page.get("entries"), List.class);
+        return new Page(
+                number(page, "appliedIndex"),
+                (int) number(page, "size"),
+                (int) number(page, "next"),
+                entries.stream()
+                        .map(entry -> (Map<?, ?>) entry)
+                        .map(entry -> new Entry(Json.write(entry.get("key")), Json.write(entry.get("value"))))
+                        .toList());
+    }
+
+    private static long number(Map<?, ?> object, String name) {
+        return Long.parseLong(String.valueOf(object.get(name)));
+    }
+
+    /**
+     * Streams a bean as one JSON object, from one consistent moment.
+     *
+     * @param bean the name of the bean
+     * @param out receives the JSON in UTF-8; it is not closed
+     * @param progress receives the share that has arrived, from 0 to 1
+     * @throws IOException if {@code out} fails
+     * @throws ManagementException also if the download breaks off, in which case {@code out} has only a part
+     */
+    public void export(String bean, OutputStream out, DoubleConsumer progress) throws IOException {
+        try (InputStream in = endpoints.open("POST", "beans/export", "bean", bean, "group", group, "local", local)) {
+            byte[] chunk = new byte[CHUNK_BYTES];
+            int count = read(in, chunk, bean);
+            Matcher head = LINES.matcher(new String(chunk, 0, count, StandardCharsets.UTF_8));
+            if (!head.find()) {
+                throw incomplete(bean, "the response is no export");
+            }
+            long total = Long.parseLong(head.group(1));
+            long lines = 0;
+            for (; count > 0; count = read(in, chunk, bean)) {
+                out.write(chunk, 0, count);
+                for (int i = 0; i < count; i++) {
+                    lines += chunk[i] == '\n' ? 1 : 0;
+                }
+                progress.accept((double) lines / total);
+            }
+            if (lines != total) {
+                throw incomplete(bean, lines + " of " + total + " lines have arrived");
+            }
+        }
+    }
+
+    private static int read(InputStream in, byte[] chunk, String bean) {
+        try {
+            return in.readNBytes(chunk, 0, chunk.length);
+        } catch (IOException e) {
+            throw incomplete(bean, e.toString());
+        }
+    }
+
+    private static ManagementException incomplete(String bean, String why) {
+        return new ManagementException(
+                0, Outcome.DEFINITE, "MUSTER-0774 the export of " + bean + " is incomplete: " + why + "; repeat it");
+    }
+}

@@ -1,0 +1,115 @@
+package io.muster.service.management.internal;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.codec.JsonExport;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.StateObject;
+import io.muster.service.internal.json.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the exports of one node, one at a time. Thread-safe.
+ *
+ * <p>The first line of an export states its number of lines, from which a client tells its progress and whether it has
+ * received everything.
+ */
+final class BeanExports {
+    /** The time without progress after which an export gives way to a new one. */
+    static final Duration STALL = Duration.ofMinutes(1);
+
+    private final Host host;
+    private final AtomicReference<@Nullable Download> current = new AtomicReference<>();
+
+    BeanExports(Host host) {
+        this.host = host;
+    }
+
+    /** Captures a bean, which must not change meanwhile, and returns the response that streams it. */
+    ApiResponse capture(StateObject bean, String group, long index, long deadline) {
+        Download download = new Download(new ExportSpool(() -> host.nanoTime() - deadline > 0), deadline);
+        Download other = current.get();
+        if ((other != null && host.nanoTime() - other.activeAt < STALL.toNanos())
+                || !current.compareAndSet(other, download)) {
+            throw new Rejection(429, "this node is already sending an export: wait for its end, or ask another node");
+        }
+        if (other != null) {
+            other.end();
+        }
+        boolean captured = false;
+        try {
+            JsonExport fields = JsonExport.capture(bean, download.spool);
+            String head = "{\"bean\":" + Json.write(bean.name()) + ",\"group\":" + Json.write(group)
+                    + ",\"appliedIndex\":" + index + ",\"lines\":" + (fields.lineBreaks() + 2) + ",\"fields\":";
+            download.activeAt = host.nanoTime();
+            captured = true;
+            return ApiResponse.of(200, "application/json", out -> download.send(head, fields, out))
+                    .with("Content-Disposition", "attachment; filename=\"export.json\"");
+        } catch (IOException e) {
+            throw failed(bean, e + ". Allow more time, or make space in java.io.tmpdir");
+        } catch (NotEncodableException e) {
+            throw failed(bean, String.valueOf(e.getMessage()));
+        } finally {
+            if (!captured) {
+                download.end();
+            }
+        }
+    }
+
+    private static ServiceException failed(StateObject bean, String why) {
+        return new ServiceException(
+                "MUSTER-0670",
+                ServiceException.Reason.CONFLICT,
+                "the bean " + bean.name() + " was not exported: " + why);
+    }
+
+    /** One export, from its capture to its last byte. */
+    private final class Download {
+        final ExportSpool spool;
+        volatile long activeAt;
+
+        Download(ExportSpool spool, long activeAt) {
+            this.spool = spool;
+            this.activeAt = activeAt;
+        }
+
+        void send(String head, JsonExport fields, OutputStream out) throws IOException {
+            try {
+                out.write(head.getBytes(StandardCharsets.UTF_8));
+                fields.write(spool.read(), watched(out));
+            } finally {
+                end();
+            }
+            // A client that has the last line can begin the next export at once.
+            out.write("\n}\n".getBytes(StandardCharsets.UTF_8));
+        }
+
+        private OutputStream watched(OutputStream out) {
+            return new OutputStream() {
+                @Override
+                public void write(int value) throws IOException {
+                    write(new byte[] {(byte) value}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    if (!Download.this.equals(current.get())) {
+                        throw new IOException("the export has stalled, and another has taken its place");
+                    }
+                    out.write(bytes, offset, length);
+                    activeAt = host.nanoTime();
+                }
+            };
+        }
+
+        void end() {
+            current.compareAndSet(this, null);
+            spool.close();
+        }
+    }
+}

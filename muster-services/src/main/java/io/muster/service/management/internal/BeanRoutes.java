@@ -1,0 +1,196 @@
+package io.muster.service.management.internal;
+
+import io.muster.Consistency;
+import io.muster.GroupException;
+import io.muster.MusterNode;
+import io.muster.codec.FieldView;
+import io.muster.codec.StateObject;
+import io.muster.inspect.ReplicaAccess;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.json.Json;
+import io.muster.service.management.BeanOperations.BeanInfo;
+import io.muster.service.management.BeanOperations.FieldInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that show the data of beans: their fields, pages of entries, single keys and exports. */
+public final class BeanRoutes {
+    /** A page whose keys and values are part of the response's JSON. {@code next} is 0 after the last page. */
+    public record EntryPage(long appliedIndex, int size, int next, List<FieldEntry> entries) {}
+
+    /** An entry of such a page. */
+    public record FieldEntry(@Nullable Object key, @Nullable Object value) {}
+
+    private final MusterNode node;
+    private final BeanExports exports;
+
+    BeanRoutes(MusterNode node) {
+        this.node = node;
+        this.exports = new BeanExports(node.host());
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.list(
+                        "beans",
+                        "group local",
+                        "Lists the beans with the types and sizes of their fields.",
+                        BeanInfo.class,
+                        this::beans),
+                Route.get(
+                        "beans/entries",
+                        "bean! field! offset limit group local",
+                        "Lists a page of the entries of a bean's field.",
+                        EntryPage.class,
+                        this::page),
+                Route.get(
+                        "beans/entry",
+                        "bean! field! key group local",
+                        "Looks up one key of a bean's field; the page is empty if the key is absent.",
+                        EntryPage.class,
+                        this::find),
+                Route.post(
+                        "beans/export",
+                        "bean! group local",
+                        "Streams a bean as JSON from one moment, with sensitive values masked.",
+                        Map.class,
+                        this::export));
+    }
+
+    private ReplicaAccess replicas() {
+        return ReplicaAccess.of(node.administration()).orElseThrow();
+    }
+
+    private List<String> namesIn(String group) {
+        try {
+            return replicas().stateNames(group);
+        } catch (IllegalArgumentException | GroupException deletedMeanwhile) {
+            return List.of();
+        }
+    }
+
+    private List<String> groups(Arguments in) {
+        return in.text("group").isEmpty() ? node.groups() : List.of(ClusterRoutes.group(node, in));
+    }
+
+    private <T> T read(Arguments in, String group, BiFunction<List<StateObject>, Long, T> query) {
+        return replicas()
+                .read(group, in.flag("local") ? Consistency.LOCAL : Consistency.LINEARIZABLE, in.timeout(), query);
+    }
+
+    private List<BeanInfo> beans(Arguments in) {
+        List<BeanInfo> all = new ArrayList<>();
+        for (String group : groups(in)) {
+            if (!namesIn(group).isEmpty()) {
+                all.addAll(read(in, group, (beans, index) -> beans.stream()
+                        .map(bean -> info(bean, group))
+                        .toList()));
+            }
+        }
+        return all;
+    }
+
+    private static BeanInfo info(StateObject bean, String group) {
+        List<FieldInfo> fields = new ArrayList<>();
+        bean.fields()
+                .forEach((name, view) -> fields.add(new FieldInfo(name, view.type(), view.size(), view.sensitive())));
+        return new BeanInfo(bean.name(), group, fields);
+    }
+
+    private String groupOfBean(Arguments in) {
+        String bean = in.text("bean");
+        List<String> found = groups(in).stream()
+                .filter(group -> namesIn(group).contains(bean))
+                .toList();
+        if (found.size() > 1) {
+            throw new Rejection(400, "several groups have a " + bean + ": give 'group' as one of " + shown(found));
+        } else if (found.isEmpty()) {
+            List<String> known = groups(in).stream()
+                    .flatMap(group -> namesIn(group).stream())
+                    .distinct()
+                    .toList();
+            throw new Rejection(
+                    404,
+                    "this node has no bean '" + Names.shown(bean, 100) + "': "
+                            + (known.isEmpty()
+                                    ? "it holds no state in fields that Muster saves"
+                                    : "use one of " + shown(known)));
+        }
+        return found.getFirst();
+    }
+
+    private static String shown(Collection<String> names) {
+        return Names.shown(names.toString(), 400);
+    }
+
+    private <T> T readBean(Arguments in, String group, BiFunction<StateObject, Long, T> query) {
+        return read(
+                in,
+                group,
+                (beans, index) -> query.apply(
+                        beans.stream()
+                                .filter(bean -> bean.name().equals(in.text("bean")))
+                                .findFirst()
+                                .orElseThrow(),
+                        index));
+    }
+
+    private static FieldView field(Arguments in, StateObject bean) {
+        Map<String, FieldView> fields = bean.fields();
+        FieldView field = fields.get(in.text("field"));
+        if (field == null) {
+            throw new Rejection(
+                    404,
+                    bean.name() + " has no saved field '" + Names.shown(in.text("field"), 100) + "': use one of "
+                            + shown(fields.keySet()));
+        }
+        return field;
+    }
+
+    private EntryPage page(Arguments in) {
+        int offset = in.number("offset", 0);
+        int limit = in.number("limit", 100);
+        if (offset < 0) {
+            throw in.invalid("offset", "0, or 'next' of the previous page");
+        } else if (limit < 1 || limit > FieldView.LIMIT_MAX) {
+            throw in.invalid("limit", "1 to " + FieldView.LIMIT_MAX);
+        }
+        return readBean(in, groupOfBean(in), (bean, index) -> {
+            FieldView field = field(in, bean);
+            List<FieldView.Entry> entries = field.page(offset, limit);
+            int end = offset + entries.size();
+            return new EntryPage(index, field.size(), end < field.size() ? end : 0, parsed(entries));
+        });
+    }
+
+    private EntryPage find(Arguments in) {
+        // The empty string is a valid key.
+        if (!in.values.containsKey("key")) {
+            throw new Rejection(400, "the parameter 'key' is missing: add it to the query");
+        }
+        return readBean(in, groupOfBean(in), (bean, index) -> {
+            FieldView field = field(in, bean);
+            return new EntryPage(
+                    index,
+                    field.size(),
+                    0,
+                    parsed(field.find(in.text("key")).stream().toList()));
+        });
+    }
+
+    private static List<FieldEntry> parsed(List<FieldView.Entry> entries) {
+        return entries.stream()
+                .map(entry -> new FieldEntry(Json.parseExactly(entry.key()), Json.parseExactly(entry.value())))
+                .toList();
+    }
+
+    private ApiResponse export(Arguments in) {
+        long deadline = node.host().nanoTime() + in.timeout().toNanos();
+        String group = groupOfBean(in);
+        return readBean(in, group, (bean, index) -> exports.capture(bean, group, index, deadline));
+    }
+}

@@ -1,0 +1,71 @@
+package io.muster.service.management.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.codec.Codecs;
+import io.muster.codec.StateObject;
+import io.muster.service.internal.json.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BeanExportsTest {
+    static final class Notes {
+        final List<String> lines = new ArrayList<>();
+    }
+
+    private long now;
+    private final Notes notes = new Notes();
+    private final StateObject bean = new StateObject("Notes", new Codecs().of(Notes.class, field -> true, ""), notes);
+    private final BeanExports exports = new BeanExports((Host) Proxy.newProxyInstance(
+            Host.class.getClassLoader(), new Class<?>[] {Host.class}, (host, nanoTime, none) -> now));
+
+    private ApiResponse capture() {
+        return exports.capture(bean, "default", 7, now + 1);
+    }
+
+    private static String body(ApiResponse response) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        response.body().writeTo(out);
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void whatExceedsTheMemoryComesBackFromTheFile() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            notes.lines.add(Integer.toString(i).repeat(ExportSpool.MEMORY_BYTES / 4));
+        }
+        String json = body(capture());
+        Map<?, ?> export = (Map<?, ?>) Json.parse(json);
+        assertTrue(export.get("fields").equals(Map.of("lines", notes.lines)));
+        assertEquals(json.lines().count() + "", export.get("lines").toString());
+    }
+
+    @Test
+    void aSecondExportIsRefusedUntilTheFirstEndsOrStalls() throws IOException {
+        ApiResponse stalled = capture();
+        assertEquals(429, assertThrows(Rejection.class, this::capture).status);
+        now += BeanExports.STALL.toNanos();
+        ApiResponse second = capture();
+        assertThrows(IOException.class, () -> body(stalled));
+        assertEquals(body(second), body(capture()));
+    }
+
+    @Test
+    void aCaptureEndsAtItsDeadlineAndMakesRoomForTheNext() {
+        assertEquals(
+                "MUSTER-0670",
+                assertThrows(ServiceException.class, () -> exports.capture(bean, "default", 7, now - 1))
+                        .code());
+        assertEquals(200, capture().status());
+    }
+}
