@@ -36,16 +36,17 @@ public interface Tracer {
     }
 
     /**
-     * Starts a span as a child of the calling thread's current span. If there is none, a tracer that can do so starts
-     * a new trace with this span as its root. By default, the trace is then the one of the key.
+     * Starts a span as a child of the calling thread's current span, or else as the root of a new trace. A tracer that
+     * overrides this method should also override {@link Span#traceParent}. By default, this method behaves like
+     * {@link #start(String, String, Map)}.
      *
-     * @param trace the key that identifies the trace if there is no parent and the tracer creates no root
+     * @param trace the key of the trace, for a tracer that does not use the calling thread's span
      * @param name the name of the operation
      * @param attributes the attributes of the span
      * @return the span, which the caller must end
      */
     default Span startInContext(String trace, String name, Map<String, String> attributes) {
-        return start(traceParent(), trace, name, attributes);
+        return start(trace, name, attributes);
     }
 
     /** {@return the calling thread's current span as a W3C {@code traceparent}, or null if there is none} */
@@ -72,6 +73,16 @@ public interface Tracer {
          */
         default Runnable activate() {
             return () -> {};
+        }
+
+        /**
+         * Returns this span as a W3C {@code traceparent}. Muster passes that of a write to the other nodes, as the
+         * parent of their spans.
+         *
+         * @return the {@code traceparent}, or by default null, which leaves those spans in the trace of their key
+         */
+        default @Nullable String traceParent() {
+            return null;
         }
     }
 }

@@ -82,7 +82,7 @@ final class TelemetryTest extends WithCluster {
         }
     }
 
-    /** Records the parent of each span. Every thread's current span is that of a request on the tracer's node. */
+    /** Records the parent of each span. The span of a call is named after the tracer's node. */
     private record ContextTracer(String node, Queue<String> spans) implements Tracer {
         @Override
         public Span start(String trace, String name, Map<String, String> attributes) {
@@ -95,8 +95,18 @@ final class TelemetryTest extends WithCluster {
         }
 
         @Override
-        public String traceParent() {
-            return node;
+        public Span startInContext(String trace, String name, Map<String, String> attributes) {
+            return new Span() {
+                @Override
+                public void end(@Nullable String error) {
+                    spans.add(name + " on " + node);
+                }
+
+                @Override
+                public String traceParent() {
+                    return node;
+                }
+            };
         }
     }
 
@@ -114,8 +124,8 @@ final class TelemetryTest extends WithCluster {
             Await.until(
                     "the spans of the write on " + caller.id(),
                     () -> Collections.frequency(spans, "muster.apply" + below) >= 3
-                            && spans.contains("muster.commit" + below));
-            assertTrue(spans.contains("muster.write" + below));
+                            && spans.contains("muster.commit" + below)
+                            && spans.contains("muster.write on " + caller.id()));
         }
     }
 

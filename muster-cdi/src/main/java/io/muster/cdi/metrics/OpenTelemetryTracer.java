@@ -74,10 +74,13 @@ final class OpenTelemetryTracer implements Tracer {
 
     @Override
     public @Nullable String traceParent() {
-        SpanContext current = io.opentelemetry.api.trace.Span.current().getSpanContext();
-        return current.isValid()
-                ? "00-" + current.getTraceId() + "-" + current.getSpanId() + "-"
-                        + current.getTraceFlags().asHex()
+        return format(io.opentelemetry.api.trace.Span.current().getSpanContext());
+    }
+
+    private static @Nullable String format(SpanContext context) {
+        return context.isValid()
+                ? "00-" + context.getTraceId() + "-" + context.getSpanId() + "-"
+                        + context.getTraceFlags().asHex()
                 : null;
     }
 
@@ -88,6 +91,11 @@ final class OpenTelemetryTracer implements Tracer {
                 span.setStatus(StatusCode.ERROR, error);
             }
             span.end();
+        }
+
+        @Override
+        public @Nullable String traceParent() {
+            return format(span.getSpanContext());
         }
 
         @Override

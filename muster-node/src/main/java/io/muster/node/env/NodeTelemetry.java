@@ -170,16 +170,6 @@ public final class NodeTelemetry implements Telemetry {
                 : null;
     }
 
-    /** Returns a span as a W3C {@code traceparent}, or null if the tracer has no such form. */
-    public @Nullable String traceParent(Tracer.Span span) {
-        Runnable leave = span.activate();
-        try {
-            return tracer.traceParent();
-        } finally {
-            leave.run();
-        }
-    }
-
     /** Sampling depends only on the command id, so a node that has missed the announcement traces the same writes. */
     private boolean isSampled(CommandId id) {
         return Math.floorMod(id.session() + id.sequence(), sampleEvery) == 0;
@@ -202,7 +192,10 @@ public final class NodeTelemetry implements Telemetry {
             }
             Map<String, String> attributes = attributes(group, id);
             attributes.put("muster.index", Long.toString(entry.index()));
-            return tracer.start(parent, "write/" + id, name, attributes);
+            String trace = "write/" + id;
+            return parent == null
+                    ? tracer.start(trace, name, attributes)
+                    : tracer.start(parent, trace, name, attributes);
         } catch (MalformedEnvelopeException e) {
             // Applying the entry reports this.
             return null;
@@ -262,6 +255,12 @@ public final class NodeTelemetry implements Telemetry {
             } catch (Throwable e) {
                 warn(e);
             }
+        }
+
+        @Override
+        public @Nullable String traceParent() {
+            return guarded(() -> Optional.ofNullable(span.traceParent()), Optional.<String>empty())
+                    .orElse(null);
         }
 
         @Override
