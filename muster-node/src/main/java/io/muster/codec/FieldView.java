@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +36,27 @@ public final class FieldView {
     /** An entry, as JSON text. Large values are cut as in an {@link Excerpt}. */
     public record Entry(String key, String value) {}
 
-    FieldView(StateField field, @Nullable Object value) {
+    private FieldView(StateField field, Shape<?> shape, @Nullable Object value) {
         this.field = field;
-        this.shape = field.codec().shape();
+        this.shape = shape;
         this.value = value;
+    }
+
+    /** Returns the view of a field's value, or of its content if it is an optional or an atomic variable. */
+    @SuppressWarnings("unchecked") // the value has the type of the shape
+    static FieldView of(StateField field, Shape<?> shape, @Nullable Object value) {
+        if (value != null && shape instanceof OptionalShape<?> optional) {
+            return of(
+                    field,
+                    optional.inner(),
+                    ((OptionalShape<Object>) optional).unwrap().apply(value));
+        }
+        if (value != null && shape instanceof AtomicShape atomic) {
+            return value instanceof AtomicReference<?> reference
+                    ? of(field, ((ArrayShape) atomic.inner()).inner(), reference.get())
+                    : of(field, atomic.inner(), atomic.content(value));
+        }
+        return new FieldView(field, shape, value);
     }
 
     /** Returns the declared type, without packages. */

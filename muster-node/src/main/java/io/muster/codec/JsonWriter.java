@@ -47,6 +47,7 @@ class JsonWriter {
                         optional.inner(),
                         ((OptionalShape<Object>) optional).unwrap().apply(value),
                         depth);
+            case AtomicShape atomic -> value(atomic.inner(), atomic.content(value), depth);
             case ArrayShape array -> elements(array.inner(), StateObject.elementsOf(value), depth);
             case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, depth);
             case MapShape map -> entries(map, (Map<?, ?>) value, hasNames(map, (Map<?, ?>) value), depth);

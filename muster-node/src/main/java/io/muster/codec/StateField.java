@@ -91,7 +91,7 @@ public final class StateField {
         Object value = getter.get(instance);
         return ValueCount.isSmall(codec.shape(), value)
                 ? digest(instance)
-                : Digests.then(idDigest, ValueCount.elements(codec.shape(), value));
+                : Digests.then(idDigest, ValueCount.knownSize(codec.shape(), value));
     }
 
     long digest(Object instance) {

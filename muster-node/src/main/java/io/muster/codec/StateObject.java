@@ -21,7 +21,9 @@ public record StateObject(String name, ObjectState state, Object instance) {
         Map<String, FieldView> views = new LinkedHashMap<>();
         for (StateField field : state.fields()) {
             String simple = field.names().current();
-            views.put(views.containsKey(simple) ? field.id() : simple, new FieldView(field, field.value(instance)));
+            views.put(
+                    views.containsKey(simple) ? field.id() : simple,
+                    FieldView.of(field, field.codec().shape(), field.value(instance)));
         }
         return views;
     }

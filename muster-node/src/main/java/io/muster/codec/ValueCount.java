@@ -6,6 +6,11 @@ import java.math.BigInteger;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,16 +23,12 @@ final class ValueCount {
 
     private static final int BYTES_PER_VALUE = 32;
 
-    /** What a value counts whose parts only the application's codec or a JSON library knows. */
-    private static final int OPAQUE = 100;
-
     private long left = SMALL;
 
     private ValueCount() {}
 
     static boolean isSmall(Shape<?> shape, @Nullable Object value) {
-        return !(shape instanceof ValueCodecShape || shape instanceof JsonShape)
-                && new ValueCount().fits(shape, value, 0);
+        return new ValueCount().fits(shape, value, 0);
     }
 
     /** Returns the number of elements of a map, collection or array, or -1 for any other value. */
@@ -40,6 +41,18 @@ final class ValueCount {
         };
     }
 
+    /** Like {@link #elements}, but also covers atomic arrays, and returns -1 for a queue that would have to count. */
+    static int knownSize(Shape<?> shape, @Nullable Object value) {
+        return switch (value) {
+            case ConcurrentLinkedQueue<?> queue -> -1;
+            case ConcurrentLinkedDeque<?> deque -> -1;
+            case AtomicLongArray array -> array.length();
+            case AtomicIntegerArray array -> array.length();
+            case AtomicReferenceArray<?> array -> array.length();
+            case null, default -> elements(shape, value);
+        };
+    }
+
     private boolean take(long values) {
         left -= values;
         return left >= 0;
@@ -47,7 +60,7 @@ final class ValueCount {
 
     @SuppressWarnings("unchecked") // the value has the type of the shape
     private boolean fits(Shape<?> shape, @Nullable Object value, int depth) {
-        if (!take(1) || depth > Packer.DEPTH_MAX || elements(shape, value) > left) {
+        if (!take(1) || depth > Packer.DEPTH_MAX || knownSize(shape, value) > left) {
             return false;
         }
         if (value == null) {
@@ -66,6 +79,7 @@ final class ValueCount {
                         optional.inner(),
                         ((OptionalShape<Object>) optional).unwrap().apply(value),
                         depth);
+            case AtomicShape atomic -> fits(atomic.inner(), atomic.content(value), below);
             case ArrayShape array -> all(array.inner(), StateObject.elementsOf(value), below);
             case CollectionShape collection -> all(collection.inner(), (Collection<?>) value, below);
             case MapShape map ->
@@ -74,9 +88,10 @@ final class ValueCount {
             case JsonLikeShape any
             when value instanceof Map<?, ?> map -> all(any, map.keySet(), below) && all(any, map.values(), below);
             case JsonLikeShape any when value instanceof Collection<?> list -> all(any, list, below);
+            // Only encoding a value of these three would tell its size.
             case GraphShape graph -> false;
-            case ValueCodecShape foreign -> take(OPAQUE);
-            case JsonShape json -> take(OPAQUE);
+            case ValueCodecShape foreign -> false;
+            case JsonShape json -> false;
             default -> take(bytes(value) / BYTES_PER_VALUE);
         };
     }

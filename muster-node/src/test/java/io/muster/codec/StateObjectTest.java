@@ -8,18 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.LargeMap;
 import io.muster.Sensitive;
+import io.muster.spi.ValueCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +50,10 @@ class StateObjectTest {
         final Map<@Nullable String, String> recent = new LinkedHashMap<>(4, 1, true);
         final Set<Long> ids = new TreeSet<>();
         final int[] slots = {4, 5};
+        final AtomicReference<Map<String, byte[]>> swapped = new AtomicReference<>(Map.of());
+        final List<AtomicReference<byte[]>> boxes = new ArrayList<>();
+        final AtomicLongArray buckets = new AtomicLongArray(2);
+        Optional<List<String>> optional = Optional.of(List.of("a", "b"));
         long calls;
 
         @Sensitive
@@ -152,6 +162,65 @@ class StateObjectTest {
         assertEquals(List.of(), field("ids").page(3, 9));
         assertEquals(
                 List.of(new FieldView.Entry("null", "\"***\"")), field("tokens").page(0, 9));
+    }
+
+    @Test
+    void theContentOfAtomicAndOptionalFieldsHasKeysAndIsExportedWhole() throws IOException {
+        bean.swapped.set(Map.of("a", new byte[] {1}));
+        bean.boxes.add(new AtomicReference<>(new byte[] {2}));
+        bean.buckets.set(1, 7);
+        assertEquals(Optional.of("\"(1 bytes)\""), find("swapped", "a"));
+        assertEquals(Optional.of("7"), find("buckets", "1"));
+        assertEquals(
+                List.of(new FieldView.Entry("1", "\"b\"")), field("optional").page(1, 9));
+        Map<?, ?> fields = (Map<?, ?>) JsonText.parse(export(() -> {}), HashMap::new);
+        assertEquals(Map.of("a", "AQ=="), fields.get("swapped"));
+        assertEquals(List.of(List.of("Ag==")), fields.get("boxes"));
+    }
+
+    /** Fields whose size their type does not show, or tells only by counting. */
+    static final class Hidden {
+        final AtomicReference<List<Long>> reference = new AtomicReference<>(List.of());
+        final AtomicLongArray buckets = new AtomicLongArray(ValueCount.SMALL + 1);
+        Queue<Long> queue = new ConcurrentLinkedQueue<>();
+    }
+
+    @Test
+    void theBoundedDigestNeverVisitsAllOfALargeAtomicVariableOrLinkedQueue() {
+        Hidden hidden = new Hidden();
+        ObjectState fields = new Codecs().of(Hidden.class, field -> true, "");
+        List<Long> many = new ArrayList<>(Collections.nCopies(ValueCount.SMALL, 1L));
+        hidden.reference.set(many);
+        hidden.queue.addAll(many);
+        long bounded = fields.boundedDigest(hidden);
+        many.set(0, 2L);
+        assertEquals(bounded, fields.boundedDigest(hidden));
+        hidden.buckets.set(0, 2);
+        assertEquals(bounded, fields.boundedDigest(hidden));
+        hidden.queue.add(2L);
+        assertEquals(bounded, fields.boundedDigest(hidden));
+    }
+
+    @Test
+    void aValueThatOnlyItsOwnCodecCanMeasureIsNeverSmall() {
+        ValueCodec<Object> codec = new ValueCodec<>() {
+            @Override
+            public Class<Object> type() {
+                return Object.class;
+            }
+
+            @Override
+            public byte[] encode(Object value) {
+                return value.toString().getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public Object decode(byte[] bytes) {
+                return new String(bytes, StandardCharsets.UTF_8);
+            }
+        };
+        assertFalse(ValueCount.isSmall(
+                new ArrayShape(Object.class, new ValueCodecShape(codec)), new Object[] {"of any size"}));
     }
 
     @Test
