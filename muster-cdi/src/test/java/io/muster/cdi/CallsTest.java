@@ -59,9 +59,9 @@ class CallsTest {
     }
 
     @Test
-    void exceptionThatCannotBeRebuiltNamesItsClass() {
-        ApplicationFailedException thrown = assertThrows(ApplicationFailedException.class, () -> stock.fail("hidden"));
-        assertEquals(Stock.Hidden.class.getName(), thrown.className());
+    void exceptionWithoutASuitableConstructorKeepsItsClass() {
+        Stock.Hidden thrown = assertThrows(Stock.Hidden.class, () -> stock.fail("hidden"));
+        assertEquals("hidden!!!", thrown.getMessage());
     }
 
     @Test

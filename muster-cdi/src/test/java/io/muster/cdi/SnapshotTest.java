@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @MusterTest(
         nodes = 3,
         seed = 3,
-        beans = {SnapshotTest.ByFields.class, SnapshotTest.ByItself.class},
+        beans = {SnapshotTest.ByFields.class, SnapshotTest.ByItself.class, SnapshotTest.Caching.class},
         config = {"muster.snapshot.entries=50", "muster.compaction.retain-entries=0"})
 class SnapshotTest {
     private static final int WRITES = 200;
@@ -100,6 +100,43 @@ class SnapshotTest {
             seats.taken.clear();
             in.values("taken", Integer.class, seats.taken::set);
         }
+    }
+
+    /** Its reads fill caches that its write invalidates. */
+    @Replicated
+    public static class Caching {
+        private final transient Map<Integer, Integer> multiples = new TreeMap<>();
+        private transient String text;
+        private int total;
+
+        @Write
+        public void add() {
+            total++;
+            text = null;
+            multiples.clear();
+        }
+
+        @Read(Consistency.LOCAL)
+        public String describe() {
+            if (text == null) {
+                text = "total " + total;
+            }
+            return text + ", twice " + multiples.computeIfAbsent(2, factor -> factor * total);
+        }
+    }
+
+    @Test
+    void installingASnapshotInvalidatesCaches(Sim sim) {
+        String leader = sim.leader();
+        String behind = leader.equals("n3") ? "n2" : "n3";
+        sim.converge();
+        assertEquals("total 0, twice 0", sim.bean(behind, Caching.class).describe());
+        sim.isolate(behind);
+        sim.bean(leader, Caching.class).add();
+        write(sim, leader);
+        sim.heal();
+        sim.converge();
+        assertEquals("total 1, twice 2", sim.bean(behind, Caching.class).describe());
     }
 
     private static void write(Sim sim, String node) {

@@ -162,7 +162,7 @@ public class Stock {
         }
     }
 
-    /** An exception that nobody can build again: what its constructor takes is not in it. */
+    /** An exception that no constructor can build again: what its constructor takes is not in it. */
     public static class Hidden extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -166,7 +166,15 @@ public final class Codecs {
      * @param where the method, for example {@code Stock.reserve}
      */
     public FailureCodec failures(List<Class<?>> declared, String where) {
-        return FailureCodec.build(original(), declared, where);
+        return FailureCodec.build(original(), declared, where, false);
+    }
+
+    /**
+     * Returns a codec like {@link #failures} with the same encoding, which also decodes the exceptions that have no
+     * suitable constructor. Workflows cannot use it, because a replay must catch what the first run has caught.
+     */
+    public FailureCodec allFailures(List<Class<?>> declared, String where) {
+        return FailureCodec.build(original(), declared, where, true);
     }
 
     /**

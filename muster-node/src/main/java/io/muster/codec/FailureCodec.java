@@ -60,7 +60,7 @@ public final class FailureCodec {
         this.problems = List.copyOf(problems);
     }
 
-    static FailureCodec build(Codecs codecs, List<Class<?>> declared, String where) {
+    static FailureCodec build(Codecs codecs, List<Class<?>> declared, String where, boolean allocates) {
         Map<String, FailureType> registry = new HashMap<>(COMMON_TYPES);
         List<CodecProblem> problems = new ArrayList<>();
         Deque<Class<?>> open = new ArrayDeque<>(declared);
@@ -73,7 +73,7 @@ public final class FailureCodec {
                 open.addAll(List.of(type.getPermittedSubclasses()));
             }
             if (!registry.containsKey(type.getName())) {
-                registry.put(type.getName(), FailureType.build(codecs, type, where, problems));
+                registry.put(type.getName(), FailureType.build(codecs, type, where, problems, allocates));
             }
         }
         return new FailureCodec(registry, problems);
@@ -83,7 +83,7 @@ public final class FailureCodec {
         Codecs codecs = new Codecs(List.of());
         Map<String, FailureType> types = new HashMap<>();
         for (Class<?> type : COMMON) {
-            types.put(type.getName(), FailureType.build(codecs, type, "", new ArrayList<>()));
+            types.put(type.getName(), FailureType.build(codecs, type, "", new ArrayList<>(), false));
         }
         return types;
     }
@@ -94,6 +94,14 @@ public final class FailureCodec {
      */
     public List<CodecProblem> problems() {
         return problems;
+    }
+
+    /** Returns whether the class of a name is one of the application's whose type or fields {@link #decode} loses. */
+    public boolean loses(String className) {
+        FailureType type = registry.get(className);
+        return !className.startsWith("java.")
+                && !className.startsWith("jakarta.")
+                && (type == null || !type.canRebuild() || !type.isWhole());
     }
 
     /** Encodes an exception. This never fails: unsupported fields are omitted. */

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ final class FailureType {
     private final Members fields;
     /** The constructors that can recreate a decoded exception, in order of preference; empty if there is none. */
     private final List<Rebuilder> rebuilders;
+    /** Whether every field of the class is stored. */
+    private final boolean whole;
 
     /**
      * An exception constructor and the sources of its arguments. Each source is the index of a stored field, {@link
@@ -39,13 +42,20 @@ final class FailureType {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Rebuilder(Access.Factory factory, int[] sources, int fieldCount) {}
 
-    private FailureType(Class<?> type, Members fields, List<Rebuilder> rebuilders) {
+    private FailureType(Class<?> type, Members fields, List<Rebuilder> rebuilders, boolean whole) {
+        this.whole = whole;
         this.type = type;
         this.fields = fields;
         this.rebuilders = List.copyOf(rebuilders);
     }
 
-    static FailureType build(Codecs codecs, Class<?> type, String where, List<CodecProblem> problems) {
+    /**
+     * Examines an exception class.
+     *
+     * @param allocates whether a class without a suitable constructor is created without running one
+     */
+    static FailureType build(
+            Codecs codecs, Class<?> type, String where, List<CodecProblem> problems, boolean allocates) {
         Place place = new Place(where, "").into("throws " + type.getSimpleName(), "");
         List<Members.Member> members = new ArrayList<>();
         List<Class<?>> types = new ArrayList<>();
@@ -70,6 +80,10 @@ final class FailureType {
         } catch (InaccessibleObjectException e) {
             members.clear();
         }
+        boolean whole = members.size() == fieldCount(type);
+        if (allocates && whole && rebuilders.isEmpty() && !Modifier.isAbstract(type.getModifiers())) {
+            rebuilders.add(new Rebuilder(arguments -> allocate(type, arguments), new int[] {MESSAGE}, members.size()));
+        }
         if (rebuilders.isEmpty() && !Modifier.isAbstract(type.getModifiers())) {
             problems.add(new CodecProblem(
                     CodecProblem.Kind.NO_CONSTRUCTOR,
@@ -77,7 +91,22 @@ final class FailureType {
                     "no constructor can rebuild it, so it will arrive as ApplicationFailedException",
                     "Add (String), or one whose parameters are named like the fields, compiled with -parameters"));
         }
-        return new FailureType(type, new Members(type.getSimpleName(), members, null), rebuilders);
+        return new FailureType(type, new Members(type.getSimpleName(), members, null), rebuilders, whole);
+    }
+
+    private static long fieldCount(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, at -> at != Throwable.class, Class::getSuperclass)
+                .flatMap(at -> Stream.of(at.getDeclaredFields()))
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .count();
+    }
+
+    private static Throwable allocate(Class<?> type, @Nullable Object[] message) {
+        try {
+            return FailureCopy.construct(type, Throwable.class.getConstructor(String.class), message);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(type.getName() + " cannot be created", e);
+        }
     }
 
     private static List<Rebuilder> rebuilders(Class<?> type, List<Members.Member> members, List<Class<?>> types) {
@@ -147,6 +176,10 @@ final class FailureType {
 
     Class<?> type() {
         return type;
+    }
+
+    boolean isWhole() {
+        return whole;
     }
 
     boolean canRebuild() {

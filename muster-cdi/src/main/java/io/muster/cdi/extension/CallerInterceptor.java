@@ -24,6 +24,6 @@ class CallerInterceptor {
     @Nullable
     Object note(InvocationContext call) throws Exception {
         CallerContext.note(call, lifecycle.sessions().current());
-        return call.proceed();
+        return lifecycle.meters().measure(call);
     }
 }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.routing.CallMeters;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
@@ -12,6 +13,7 @@ import jakarta.enterprise.inject.spi.configurator.AnnotatedMethodConfigurator;
 import jakarta.enterprise.inject.spi.configurator.AnnotatedTypeConfigurator;
 import java.lang.annotation.Annotation;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,11 @@ import java.util.stream.Stream;
  * <p>Interceptors run once, on the calling node. Commands are applied to the plain instance and bypass them.
  */
 final class Facade {
+    private static final String METRICS = "org.eclipse.microprofile.metrics.annotation.";
+    private static final Pattern RUNTIME_METRICS =
+            Pattern.compile("(org\\.eclipse\\.microprofile|io\\.(helidon|smallrye|openliberty|astefanutti)"
+                    + "|com\\.ibm|fish\\.payara)[\\w.]*\\.metrics");
+
     private final Supplier<BeanManager> container;
 
     Facade(Supplier<BeanManager> container) {
@@ -31,11 +38,32 @@ final class Facade {
         InterceptionFactory<T> factory = container.get().createInterceptionFactory(context, bean.javaClass());
         AnnotatedTypeConfigurator<T> configurator = factory.configure();
         copyMissingBindings(bean.type(), configurator);
-        boolean intercepted = mayBeIntercepted(bean.type()) || mayBeIntercepted(configurator.getAnnotated());
+        boolean measured = isMeasured(bean);
+        if (measured) {
+            configurator.remove(Facade::belongsToMetrics);
+            configurator.methods().forEach(method -> method.remove(Facade::belongsToMetrics));
+        }
+        boolean intercepted =
+                measured || mayBeIntercepted(bean.type()) || mayBeIntercepted(configurator.getAnnotated());
         configurator
                 .filterMethods(method -> bean.routes(method.getJavaMember()))
                 .forEach(method -> method.add(intercepted ? Routed.Literal.INSTANCE : RoutedDirectly.Literal.INSTANCE));
         return factory.createInterceptedInstance(plain);
+    }
+
+    /** Returns whether a bean has {@code @Counted} or {@code @Timed}, which {@link CallMeters} implements. */
+    static boolean isMeasured(ReplicatedBean<?> bean) {
+        return Stream.<Annotated>concat(Stream.of(bean.type()), bean.type().getMethods().stream())
+                .flatMap(element -> element.getAnnotations().stream())
+                .anyMatch(annotation -> annotation.annotationType().getName().startsWith(METRICS));
+    }
+
+    /**
+     * Returns whether an annotation binds an interceptor of the runtime's metrics, which fails on a facade or would
+     * count a call again. Each runtime adds bindings of its own.
+     */
+    private static boolean belongsToMetrics(Annotation annotation) {
+        return RUNTIME_METRICS.matcher(annotation.annotationType().getName()).lookingAt();
     }
 
     /**

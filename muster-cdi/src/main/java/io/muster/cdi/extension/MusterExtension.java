@@ -197,6 +197,7 @@ public class MusterExtension implements Extension {
             return;
         }
         archive = ArchiveLookup.manager(container);
+        known.measureWith(OptionalBeans.meters(known.deployment().beans(), archive()));
         Problems problems = new Problems();
         known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));

@@ -12,8 +12,10 @@ import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
+import io.muster.cdi.extension.validation.LocalValueCheck;
 import io.muster.cdi.service.ServiceDeployment;
 import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
@@ -22,10 +24,12 @@ import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,8 @@ public final class MusterLifecycle {
     private final PublishedEvents published = new PublishedEvents();
     private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable Running running;
+    private volatile CallMeters meters = CallMeters.NONE;
+    private volatile Map<Class<?>, Set<Field>> caches = Map.of();
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     /** The objects that exist while the node runs. */
@@ -92,7 +98,17 @@ public final class MusterLifecycle {
                 onFailure.accept(e);
             }
         }
+        caches = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
+    }
+
+    /** Measures the calls of facades. A container that creates the facades itself also measures them itself. */
+    void measureWith(CallMeters measuring) {
+        meters = measuring;
+    }
+
+    CallMeters meters() {
+        return meters;
     }
 
     public ServiceDeployment services() {
@@ -107,6 +123,7 @@ public final class MusterLifecycle {
         ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, targets, deployment.byClass());
         instances = plain;
         plain.inject();
+        plain.recordCaches(caches);
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
         deployment.byGroup().forEach((group, beans) -> {
@@ -155,6 +172,7 @@ public final class MusterLifecycle {
     public synchronized void startServices(BeanManager container) {
         if (running != null) {
             try {
+                meters.register();
                 services.start(container);
             } catch (RuntimeException | Error e) {
                 stopAfter(e);

@@ -1,6 +1,9 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.health.GroupChecks;
+import io.muster.cdi.metrics.AnnotatedMeters;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.ArrayList;
@@ -16,6 +19,8 @@ import java.util.function.Supplier;
  */
 final class OptionalBeans {
     private static final String HEALTH = "org.eclipse.microprofile.health.HealthCheck";
+
+    private static final String METRICS = "org.eclipse.microprofile.metrics.MetricRegistry";
 
     private static final Map<String, List<String>> BY_API = new LinkedHashMap<>();
 
@@ -33,7 +38,7 @@ final class OptionalBeans {
                         "io.muster.cdi.rest.ManagementResource",
                         "io.muster.cdi.rest.SessionFilter",
                         "io.muster.cdi.rest.StatusResource"));
-        BY_API.put("org.eclipse.microprofile.metrics.MetricRegistry", List.of("io.muster.cdi.metrics.NodeGauges"));
+        BY_API.put(METRICS, List.of("io.muster.cdi.metrics.NodeGauges"));
         BY_API.put("io.opentelemetry.api.OpenTelemetry", List.of("io.muster.cdi.metrics.OpenTelemetryBinding"));
     }
 
@@ -57,6 +62,13 @@ final class OptionalBeans {
         if (isPresent(HEALTH)) {
             GroupChecks.add(event, groups, container);
         }
+    }
+
+    /** Returns the meters of the beans that have annotations of MicroProfile Metrics. */
+    static CallMeters meters(List<ReplicatedBean<?>> beans, BeanManager container) {
+        List<ReplicatedBean<?>> measured =
+                beans.stream().filter(Facade::isMeasured).toList();
+        return measured.isEmpty() || !isPresent(METRICS) ? CallMeters.NONE : new AnnotatedMeters(measured, container);
     }
 
     static boolean isAbsent(String bean) {

@@ -3,7 +3,7 @@ package io.muster.cdi.service;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.cdi.extension.model.CdiKeys;
-import io.muster.cdi.extension.validation.TestRunners;
+import io.muster.cdi.extension.model.TestRunners;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.literal.NamedLiteral;

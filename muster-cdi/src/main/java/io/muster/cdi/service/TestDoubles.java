@@ -3,7 +3,7 @@ package io.muster.cdi.service;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.cdi.Activity;
-import io.muster.cdi.extension.validation.TestRunners;
+import io.muster.cdi.extension.model.TestRunners;
 import io.muster.service.workflow.internal.ActivityType;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;

@@ -19,7 +19,7 @@ import jakarta.transaction.Transactional;
 import jakarta.ws.rs.Path;
 import java.util.List;
 import java.util.TreeMap;
-import org.eclipse.microprofile.metrics.annotation.Counted;
+import org.eclipse.microprofile.metrics.annotation.Gauge;
 import org.jspecify.annotations.Nullable;
 
 /** Beans with one mistake each in what the class is, and next to some of them one that only looks like it. */
@@ -200,7 +200,7 @@ final class ClassMistakes {
 
     @Replicated
     public static class Measured {
-        @Counted
+        @Gauge(unit = "none")
         @Read
         public int count() {
             return 0;

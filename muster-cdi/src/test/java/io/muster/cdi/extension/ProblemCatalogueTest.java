@@ -81,7 +81,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1011 ByInitializer.init(Sound): injects", ClassMistakes.ByInitializer.class, sound),
                 c("MUSTER-1012 TransactionalClass:", ClassMistakes.TransactionalClass.class),
                 c("MUSTER-1012 TransactionalWrite.put():", ClassMistakes.TransactionalWrite.class),
-                c("MUSTER-1013 Measured.count(): is @Counted", ClassMistakes.Measured.class),
+                c("MUSTER-1013 Measured.count(): is @Gauge", ClassMistakes.Measured.class),
                 c("MUSTER-1015 BadGroup: group name 'No Group'", ClassMistakes.BadGroup.class),
                 c("MUSTER-1114 InjectsOtherGroup.sound:", ClassMistakes.InjectsOtherGroup.class, sound));
     }

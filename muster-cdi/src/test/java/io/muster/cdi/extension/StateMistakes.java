@@ -71,12 +71,14 @@ final class StateMistakes {
         }
     }
 
-    /** What cannot be rebuilt: the constructor takes what the exception does not keep. */
+    /** What a result cannot hold: a transient field, and no constructor that could do without it. */
     public static class Lost extends Exception {
         private static final long serialVersionUID = 1L;
+        final transient int times;
 
         public Lost(int times, boolean loud) {
             super("lost".repeat(times) + loud);
+            this.times = times;
         }
     }
 
@@ -134,7 +136,7 @@ final class StateMistakes {
 
     @Replicated
     public static class MadeAtStart {
-        private final Instant made = Instant.ofEpochSecond(1);
+        private final Instant made = Instant.now();
     }
 
     @Replicated
@@ -142,6 +144,7 @@ final class StateMistakes {
         private final int limit = 10;
         private final String name = "x";
         private static final Instant MADE = Instant.EPOCH;
+        private final Instant start = Instant.ofEpochSecond(1);
         private @Nullable Instant changed;
 
         @Read

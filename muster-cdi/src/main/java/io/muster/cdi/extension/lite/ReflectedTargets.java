@@ -27,7 +27,6 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -72,14 +71,8 @@ final class ReflectedTargets implements InjectionTargets {
             this.type = type;
         }
 
-        /** Quarkus injects the only constructor without {@code @Inject}, and adds a synthetic one for its proxies. */
         private AnnotatedConstructor<T> constructor() {
-            return type.getConstructors().stream()
-                    .min(Comparator.<AnnotatedConstructor<T>, Boolean>comparing(
-                                    each -> !each.isAnnotationPresent(Inject.class))
-                            .thenComparing(each -> each.getJavaMember().isSynthetic())
-                            .thenComparing(each -> each.getParameters().size()))
-                    .orElseThrow();
+            return type.getConstructors().iterator().next();
         }
 
         private List<AnnotatedField<? super T>> fields() {

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.lite;
 
+import io.muster.cdi.extension.validation.InjectedConstructor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.literal.InjectLiteral;
 import jakarta.enterprise.inject.spi.AnnotatedCallable;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * The {@link AnnotatedType} of a class in a container that has none. Superclasses' members come first. A field with a
- * qualifier counts as injected, as it does in Quarkus.
+ * qualifier counts as injected, as it does in Quarkus. Of the constructors, it has only the one that is injected.
  *
  * @param <T> the class
  */
@@ -42,8 +43,8 @@ final class ReflectedType<T> extends ReflectedElement implements AnnotatedType<T
     ReflectedType(Class<T> type, BeanContainer container) {
         super(type, List.of(type.getAnnotations()));
         this.type = type;
-        Stream.of(type.getDeclaredConstructors())
-                .forEach(each -> constructors.add(new ReflectedConstructor((Constructor<T>) each)));
+        InjectedConstructor.of(type)
+                .ifPresent(each -> constructors.add(new ReflectedConstructor((Constructor<T>) each)));
         List<Class<?>> owners = Stream.<Class<?>>iterate(
                         type, owner -> owner != null && owner != Object.class, Class::getSuperclass)
                 .toList();

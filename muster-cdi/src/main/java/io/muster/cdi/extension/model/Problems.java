@@ -39,6 +39,11 @@ public final class Problems {
         return Integer.parseInt(problem.code().substring(PREFIX));
     }
 
+    /** Returns the number of problems that stop the deployment. */
+    public long errorCount() {
+        return found.stream().filter(problem -> !problem.warning()).count();
+    }
+
     public List<String> warnings() {
         return found.stream().filter(Problem::warning).map(Problem::toString).toList();
     }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
+import io.muster.MusterException;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
@@ -78,6 +79,7 @@ public final class BeanStateMachine
     /** Not null while a write with rollback is applied. */
     private @Nullable Rollback rollback;
 
+    private final ThrownExceptions thrown = new ThrownExceptions();
     private final Migrations migrations;
     private final Code code;
     private final ApplicationBuild build;
@@ -174,15 +176,35 @@ public final class BeanStateMachine
         ReplicaScope turn = new ReplicaScope(node, context.group(), context, context.time());
         try {
             beforeWrite(bean);
-            return ResultCodec.value(method, turn.run(() -> method.invoker().invoke(target, arguments)));
+            Object returned = turn.run(() -> method.invoker().invoke(target, arguments));
+            return ResultCodec.value(method, returned, e -> failure(method, e, context.index()));
         } catch (Exception e) {
-            return ResultCodec.failure(method, e);
+            return failure(method, e, context.index());
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {
             throw new IllegalStateException(
                     method.where() + " threw a Throwable that is neither an Exception nor an Error", e);
         }
+    }
+
+    private byte[] failure(WriteMethod method, Exception exception, long index) {
+        byte[] outcome = ResultCodec.failure(method, exception);
+        // A failure of Muster inside a write says nothing about the outcome of that write.
+        if (!(exception instanceof MusterException || exception instanceof NotEncodableException)
+                && method.failures().loses(exception.getClass().getName())) {
+            thrown.add(index, outcome, exception);
+        }
+        return outcome;
+    }
+
+    /** Returns the exception that an outcome holds incompletely, or null if this replica has no copy. Thread-safe. */
+    public @Nullable Throwable takeException(WriteMethod method, long index, byte[] outcome) {
+        Throwable copy = thrown.take(index, outcome);
+        if (copy != null) {
+            copy.fillInStackTrace().addSuppressed(new ResultCodec.AppliedException(method.where(), index));
+        }
+        return copy;
     }
 
     /** Log time of the last applied entry. */
@@ -308,6 +330,7 @@ public final class BeanStateMachine
         lastTime = Instant.ofEpochMilli(empty ? 0 : in.integer());
         // a bean that did not exist then begins empty
         states.values().forEach(BeanState::reset);
+        beans.forEach(plain::resetCaches);
         applied.clear();
         migrations.reset();
         while (!empty && !in.nil()) {

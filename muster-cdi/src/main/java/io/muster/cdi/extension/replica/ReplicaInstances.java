@@ -2,20 +2,26 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.cdi.extension.validation.InjectionCheck;
 import jakarta.enterprise.context.spi.CreationalContext;
+import jakarta.enterprise.inject.CreationException;
+import jakarta.enterprise.inject.spi.AnnotatedParameter;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.DefinitionException;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
+import jakarta.inject.Inject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,32 +33,27 @@ public final class ReplicaInstances {
     private final IdentityHashMap<Object, ReplicatedBean<?>> byInstance = new IdentityHashMap<>();
 
     private final Map<Class<?>, Object> byClass = new HashMap<>();
+    private final Map<Class<?>, List<CacheField>> caches = new HashMap<>();
 
     /** An instance and the container objects needed to destroy it. */
     private record Made<T>(
-            InjectionTarget<T> target, CreationalContext<T> context, T instance, Map<Field, Class<?>> neighbours) {
-        static <T> Made<T> of(
-                ReplicatedBean<T> bean, UninterceptedType<T> view, BeanManager container, InjectionTargets targets) {
-            InjectionTarget<T> target = targets.of(view);
-            CreationalContext<T> context = container.createCreationalContext(null);
-            T instance = target.produce(context);
-            if (instance.getClass() != bean.javaClass()) {
-                throw new DefinitionException("MUSTER-1006 " + bean.javaClass().getSimpleName()
-                        + ": the container made a " + instance.getClass().getName()
-                        + " instead of a plain instance. Remove what makes it wrap the class");
+            InjectionTarget<T> target,
+            CreationalContext<T> context,
+            T instance,
+            UninterceptedType<T> view,
+            Set<Class<?>> neighbours) {
+        private void set(Field field, @Nullable Object value) {
+            try {
+                field.setAccessible(true);
+                field.set(instance, value);
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException(field + " cannot be set", e);
             }
-            return new Made<>(target, context, instance, view.neighbours());
         }
 
         void inject(Map<Class<?>, Object> all) {
-            neighbours.forEach((field, type) -> {
-                try {
-                    field.setAccessible(true);
-                    field.set(instance, all.get(type));
-                } catch (IllegalAccessException e) {
-                    throw new IllegalStateException(field + " cannot be set", e);
-                }
-            });
+            view.neighbours().forEach((field, type) -> set(field, all.get(type)));
+            view.properties().forEach(field -> set(field.getJavaMember(), ConfigValues.of(field)));
             // also runs initializer methods, which come after the fields
             target.inject(instance, context);
         }
@@ -83,10 +84,59 @@ public final class ReplicaInstances {
             BeanManager container,
             InjectionTargets targets,
             Map<Class<?>, ReplicatedBean<?>> all) {
-        Made<T> one = Made.of(bean, new UninterceptedType<>(bean.type(), container, all.keySet()), container, targets);
-        made.put(bean, one);
-        byInstance.put(one.instance(), bean);
-        byClass.put(bean.javaClass(), one.instance());
+        if (made.containsKey(bean)) {
+            return;
+        }
+        UninterceptedType<T> view = new UninterceptedType<>(bean.type(), container, all.keySet());
+        Set<Class<?>> neighbours = new LinkedHashSet<>(view.constructorNeighbours());
+        // Validation has refused cycles.
+        neighbours.forEach(type -> make(Objects.requireNonNull(all.get(type)), container, targets, all));
+        InjectionTarget<T> target = targets.of(view);
+        CreationalContext<T> context = container.createCreationalContext(null);
+        T instance = neighbours.isEmpty()
+                        && view.parameters().stream().noneMatch(each -> ConfigValues.isUnsatisfied(each, container))
+                ? target.produce(context)
+                : construct(view, target, context, container);
+        if (instance.getClass() != bean.javaClass()) {
+            throw new DefinitionException("MUSTER-1006 " + bean.javaClass().getSimpleName()
+                    + ": the container made a " + instance.getClass().getName()
+                    + " instead of a plain instance. Remove what makes it wrap the class");
+        }
+        neighbours.addAll(view.neighbours().values());
+        made.put(bean, new Made<>(target, context, instance, view, neighbours));
+        byInstance.put(instance, bean);
+        byClass.put(bean.javaClass(), instance);
+    }
+
+    /** Calls a constructor with the plain instances of replicated beans, where the container would pass facades. */
+    private <T> T construct(
+            UninterceptedType<T> view, InjectionTarget<T> target, CreationalContext<T> context, BeanManager container) {
+        List<AnnotatedParameter<T>> parameters = view.parameters();
+        @Nullable Object[] arguments = new @Nullable Object[parameters.size()];
+        for (InjectionPoint point : target.getInjectionPoints()) {
+            if (point.getMember() instanceof Constructor
+                    && point.getAnnotated() instanceof AnnotatedParameter<?> seen) {
+                AnnotatedParameter<T> parameter = parameters.get(seen.getPosition());
+                Class<?> neighbour = view.replicatedTarget(parameter);
+                if (neighbour != null) {
+                    arguments[seen.getPosition()] = byClass.get(neighbour);
+                } else if (ConfigValues.isUnsatisfied(parameter, container)) {
+                    arguments[seen.getPosition()] = ConfigValues.of(parameter);
+                } else {
+                    arguments[seen.getPosition()] = container.getInjectableReference(point, context);
+                }
+            }
+        }
+        Constructor<?> constructor =
+                (Constructor<?>) parameters.getFirst().getDeclaringCallable().getJavaMember();
+        try {
+            constructor.setAccessible(true);
+            return view.getJavaClass().cast(constructor.newInstance(arguments));
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new CreationException(constructor + " failed", e);
+        }
     }
 
     /**
@@ -101,17 +151,64 @@ public final class ReplicaInstances {
             Problems problems) {
         InjectionCheck check = new InjectionCheck(bean, container, all, problems);
         UninterceptedType<?> view = new UninterceptedType<>(bean.type(), container, all.keySet());
-        view.neighbours().forEach((field, type) -> check.check(field, type));
+        view.neighbours().forEach((field, type) -> check.check(field.getName(), type));
+        view.constructorNeighbours().forEach(type -> check.check("<init>", type));
+        if (needs(bean, bean, container, all, new HashSet<>())) {
+            problems.error(
+                    1011,
+                    bean.javaClass().getSimpleName(),
+                    "is in a cycle of replicated beans that inject each other by constructor. Inject"
+                            + " one of them into a field");
+        }
+        view.properties()
+                .forEach(field -> check.checkProperty(field.getJavaMember().getName(), field));
+        view.parameters().stream()
+                .filter(parameter -> ConfigValues.isUnsatisfied(parameter, container))
+                .forEach(parameter -> check.checkProperty("<init>", parameter));
+        if (bean.type().getMethods().stream()
+                .filter(method -> method.isAnnotationPresent(Inject.class))
+                .flatMap(method -> method.getParameters().stream())
+                .anyMatch(check::refuseProperty)) {
+            return;
+        }
         for (InjectionPoint point : targets.of(view).getInjectionPoints()) {
             targets.validate(point);
             check.check(point);
         }
     }
 
+    /** Returns whether the constructor of a bean needs an instance of another, directly or through further ones. */
+    private static boolean needs(
+            ReplicatedBean<?> bean,
+            ReplicatedBean<?> other,
+            BeanManager container,
+            Map<Class<?>, ReplicatedBean<?>> all,
+            Set<Class<?>> seen) {
+        return new UninterceptedType<>(bean.type(), container, all.keySet())
+                .constructorNeighbours().stream()
+                        .anyMatch(type -> type == other.javaClass()
+                                || (seen.add(type)
+                                        && needs(Objects.requireNonNull(all.get(type)), other, container, all, seen)));
+    }
+
     /** Injects all instances, and only then runs their {@code @PostConstruct} methods, which may call each other. */
     public void inject() {
         made.values().forEach(one -> one.inject(byClass));
         made.values().forEach(Made::ready);
+    }
+
+    /** Records the first values of the cache fields of each class. Call it after {@link #inject()}. */
+    public void recordCaches(Map<Class<?>, Set<Field>> fields) {
+        byClass.forEach((type, instance) -> caches.put(
+                type,
+                fields.getOrDefault(type, Set.of()).stream()
+                        .map(field -> new CacheField(field, instance))
+                        .toList()));
+    }
+
+    /** Gives the cache fields of a bean their first values again. */
+    void resetCaches(ReplicatedBean<?> bean) {
+        caches.getOrDefault(bean.javaClass(), List.of()).forEach(CacheField::reset);
     }
 
     /** Runs {@code @PreDestroy} of all instances. */
@@ -128,10 +225,9 @@ public final class ReplicaInstances {
         return bean.javaClass().cast(one.instance());
     }
 
-    /** Returns the replicated beans that are injected into the fields of a bean. */
+    /** Returns the replicated beans that are injected into a bean. */
     List<ReplicatedBean<?>> injectedInto(ReplicatedBean<?> bean) {
-        Collection<Class<?>> types =
-                Objects.requireNonNull(made.get(bean)).neighbours().values();
+        Collection<Class<?>> types = Objects.requireNonNull(made.get(bean)).neighbours();
         return made.keySet().stream()
                 .filter(other -> types.contains(other.javaClass()))
                 .toList();

@@ -7,10 +7,12 @@ import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
+import java.util.Arrays;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,11 @@ public final class ResultCodec {
 
     /** Encodes a method's return value, or the value of the stage that it returned. */
     static byte[] value(BeanMethod method, @Nullable Object returned) {
+        return value(method, returned, thrown -> failure(method, thrown));
+    }
+
+    /** Does the same, with another encoder for the exception of a failed stage. */
+    static byte[] value(BeanMethod method, @Nullable Object returned, Function<Exception, byte[]> failed) {
         Object value = returned;
         if (returned instanceof CompletionStage<?> stage && method.invoker().isAsync()) {
             CompletableFuture<?> future = stage.toCompletableFuture();
@@ -56,7 +63,7 @@ public final class ResultCodec {
             try {
                 value = future.join();
             } catch (CompletionException e) {
-                return failure(method, e.getCause() instanceof Exception cause ? cause : e);
+                return failed.apply(e.getCause() instanceof Exception cause ? cause : e);
             } catch (CancellationException e) {
                 return failure(method, e);
             }
@@ -112,6 +119,14 @@ public final class ResultCodec {
                     method.where() + done + " under another release, whose result this one cannot read: "
                             + e.getMessage());
         }
+    }
+
+    /** Returns whether an outcome is an exception of the application that {@link #open} cannot restore whole. */
+    public static boolean isIncomplete(BeanMethod method, byte[] outcome) {
+        return isFailure(outcome)
+                && method.failures()
+                        .loses(FailureCodec.summary(Arrays.copyOfRange(outcome, 1, outcome.length))
+                                .className());
     }
 
     /** Whether the write has thrown. */

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import jakarta.enterprise.inject.AmbiguousResolutionException;
+import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedConstructor;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
@@ -14,11 +15,15 @@ import jakarta.interceptor.Interceptors;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +46,8 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
     private final Set<AnnotatedField<? super T>> fields = new LinkedHashSet<>();
     private final Map<Field, Class<?>> neighbours = new LinkedHashMap<>();
     private final Set<AnnotatedMethod<? super T>> methods;
+    private final List<AnnotatedField<? super T>> properties = new ArrayList<>();
+    private final Set<AnnotatedConstructor<T>> constructors = new LinkedHashSet<>();
 
     UninterceptedType(AnnotatedType<T> seen, BeanManager container, Set<Class<?>> replicated) {
         this.seen = seen;
@@ -49,12 +56,15 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
         this.annotations = withoutInterceptors(seen.getAnnotations());
         for (AnnotatedField<? super T> field : seen.getFields()) {
             Class<?> neighbour = field.isAnnotationPresent(Inject.class) ? replicatedTarget(field) : null;
-            if (neighbour == null) {
+            if (field.isAnnotationPresent(Inject.class) && ConfigValues.isUnsatisfied(field, container)) {
+                properties.add(field);
+            } else if (neighbour == null) {
                 fields.add(field);
             } else {
                 neighbours.put(field.getJavaMember(), neighbour);
             }
         }
+        seen.getConstructors().forEach(constructor -> constructors.add(withoutProperties(constructor)));
         this.methods = seen.getMethods().stream().map(this::view).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
@@ -75,18 +85,78 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
         return neighbours;
     }
 
+    /** The fields for properties that the container cannot supply. */
+    List<AnnotatedField<? super T>> properties() {
+        return properties;
+    }
+
+    /** Returns the parameters of the constructor that is injected. */
+    List<AnnotatedParameter<T>> parameters() {
+        return seen.getConstructors().stream()
+                .filter(each -> !each.getJavaMember().isSynthetic())
+                .min(Comparator.<AnnotatedConstructor<T>, Boolean>comparing(
+                                each -> !each.isAnnotationPresent(Inject.class))
+                        .thenComparing(each -> each.getParameters().size()))
+                .map(AnnotatedConstructor::getParameters)
+                .orElse(List.of());
+    }
+
+    /** The replicated classes that the constructor receives. */
+    List<Class<?>> constructorNeighbours() {
+        return parameters().stream()
+                .<Class<?>>map(this::replicatedTarget)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The container validates the parameters of a constructor, so a property appears as a built-in bean. */
+    private AnnotatedConstructor<T> withoutProperties(AnnotatedConstructor<T> constructor) {
+        Map<String, Object> builtIn = Map.of(
+                "getBaseType",
+                BeanManager.class,
+                "getTypeClosure",
+                Set.of(BeanManager.class, Object.class),
+                "getAnnotations",
+                Set.of(),
+                "isAnnotationPresent",
+                false);
+        List<AnnotatedParameter<T>> parameters = constructor.getParameters().stream()
+                .map(each -> ConfigValues.isUnsatisfied(each, container)
+                        ? answering(AnnotatedParameter.class, each, builtIn)
+                        : each)
+                .toList();
+        return constructor.getParameters().stream().anyMatch(each -> ConfigValues.isUnsatisfied(each, container))
+                ? answering(AnnotatedConstructor.class, constructor, Map.of("getParameters", parameters))
+                : constructor;
+    }
+
+    /** Returns a view of an object in which some methods, given by name, have fixed results. */
+    @SuppressWarnings("unchecked") // the proxy implements the interface of A
+    private static <A> A answering(Class<? super A> api, A original, Map<String, Object> results) {
+        return (A) Proxy.newProxyInstance(
+                api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> proxy == arguments[0];
+                    case "hashCode" -> System.identityHashCode(proxy);
+                    default ->
+                        results.containsKey(method.getName())
+                                ? results.get(method.getName())
+                                : method.invoke(original, arguments);
+                });
+    }
+
     private <X> AnnotatedMethod<X> view(AnnotatedMethod<X> method) {
         boolean bound = method.getAnnotations().stream().anyMatch(a -> intercepts(a.annotationType()));
         return bound ? new Bare<>(method, withoutInterceptors(method.getAnnotations())) : method;
     }
 
     /** The replicated class whose facade the container would inject here; null for everything else. */
-    private @Nullable Class<?> replicatedTarget(AnnotatedField<?> field) {
-        Annotation[] qualifiers = field.getAnnotations().stream()
+    @Nullable
+    Class<?> replicatedTarget(Annotated point) {
+        Annotation[] qualifiers = point.getAnnotations().stream()
                 .filter(a -> container.isQualifier(a.annotationType()))
                 .toArray(Annotation[]::new);
         try {
-            Bean<?> resolved = resolve(field.getBaseType(), qualifiers);
+            Bean<?> resolved = resolve(point.getBaseType(), qualifiers);
             return resolved != null && replicated.contains(resolved.getBeanClass()) ? resolved.getBeanClass() : null;
         } catch (AmbiguousResolutionException e) {
             // Reported by the container when it validates the injection point.
@@ -106,7 +176,7 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
 
     @Override
     public Set<AnnotatedConstructor<T>> getConstructors() {
-        return seen.getConstructors();
+        return constructors;
     }
 
     @Override

@@ -32,6 +32,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * instance under the shared lock. A call from inside a write or read of the same group runs directly.
  */
 public final class CallRouter {
+    /** How long the caller of a failed write waits for its own node to apply it. */
+    private static final Duration LOCAL_APPLY_WAIT = Duration.ofSeconds(2);
+
     private final Object identity;
     private final MusterNode node;
     private final ReplicaInstances instances;
@@ -117,11 +122,12 @@ public final class CallRouter {
         }
         if (method.invoker().isAsync()) {
             return submit(call, bean, method, group, attempt)
-                    .handle((result, failure) -> later(method, attempt, result, failure));
+                    .thenCompose(result -> whenCopied(group, method, result))
+                    .handle((result, failure) -> later(bean, method, attempt, result, failure));
         }
         CommandResult result = attempt.returned();
         if (result != null) {
-            return open(method, attempt, result);
+            return open(bean, method, attempt, result);
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
@@ -129,7 +135,10 @@ public final class CallRouter {
         } catch (MusterException e) {
             throw attempt.failed(e);
         }
-        return open(method, attempt, result);
+        if (ResultCodec.isIncomplete(method, result.bytes())) {
+            awaitCopy(group, result);
+        }
+        return open(bean, method, attempt, result);
     }
 
     /** Returns what a write returns while it is recorded. Interceptors may need a stage, and callers unbox. */
@@ -164,7 +173,8 @@ public final class CallRouter {
         }
     }
 
-    private static @Nullable Object open(WriteMethod method, WriteInvocation attempt, CommandResult result)
+    private @Nullable Object open(
+            ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt, CommandResult result)
             throws Exception {
         if (method.timed() && !ResultCodec.isFailure(result.bytes())) {
             attempt.returnedUnderTimeout(result);
@@ -172,6 +182,13 @@ public final class CallRouter {
             attempt.answered();
         }
         try {
+            Throwable whole = ResultCodec.isFailure(result.bytes())
+                    ? Objects.requireNonNull(machines.get(bean.group()))
+                            .takeException(method, result.index(), result.bytes())
+                    : null;
+            if (whole != null) {
+                throw whole;
+            }
             return ResultCodec.open(method, result.bytes(), result.index());
         } catch (Exception | Error e) {
             throw e;
@@ -180,15 +197,40 @@ public final class CallRouter {
         }
     }
 
-    private static @Nullable Object later(
-            WriteMethod method, WriteInvocation attempt, @Nullable CommandResult result, @Nullable Throwable failure) {
+    /**
+     * Returns a future of a result that waits, for a short time, until this node has a copy of an exception that the
+     * result holds incompletely.
+     */
+    private static CompletableFuture<CommandResult> whenCopied(Group group, WriteMethod method, CommandResult result) {
+        return ResultCodec.isIncomplete(method, result.bytes())
+                ? group.whenApplied(result.index(), LOCAL_APPLY_WAIT).handle((applied, failure) -> result)
+                : CompletableFuture.completedFuture(result);
+    }
+
+    private void awaitCopy(Group group, CommandResult result) {
+        try {
+            node.host().await(group.whenApplied(result.index(), LOCAL_APPLY_WAIT), LOCAL_APPLY_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | MusterException e) {
+            // The write has its result, so the caller gets what that holds.
+            return;
+        }
+    }
+
+    private @Nullable Object later(
+            ReplicatedBean<?> bean,
+            WriteMethod method,
+            WriteInvocation attempt,
+            @Nullable CommandResult result,
+            @Nullable Throwable failure) {
         if (failure != null || result == null) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
         }
         try {
-            return open(method, attempt, result);
+            return open(bean, method, attempt, result);
         } catch (Exception e) {
             throw new CompletionException(e);
         }

@@ -44,6 +44,11 @@ final class CallChain {
         return type;
     }
 
+    /** Returns the name and descriptor of the first method. */
+    String start() {
+        return caller == null ? method : caller.start();
+    }
+
     boolean reviewed() {
         return reviewed;
     }

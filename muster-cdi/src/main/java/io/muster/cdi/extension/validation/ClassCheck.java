@@ -16,7 +16,6 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Specializes;
-import jakarta.enterprise.inject.spi.AnnotatedCallable;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
@@ -33,7 +32,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -130,12 +128,19 @@ final class ClassCheck {
 
     private void constructor() {
         for (Constructor<?> constructor : javaClass.getDeclaredConstructors()) {
+            // Whether its proxies need a further constructor is for the container to say.
+            if (constructor.isAnnotationPresent(Inject.class) && constructor.getParameterCount() > 0) {
+                return;
+            }
             if (constructor.getParameterCount() == 0 && !Modifier.isPrivate(constructor.getModifiers())) {
                 return;
             }
         }
         problems.error(
-                1002, where, "has no non-private constructor without parameters. Add one that creates an empty bean");
+                1002,
+                where,
+                "has no non-private constructor without parameters. Add one that creates an empty"
+                        + " bean, or annotate the constructor with @Inject");
     }
 
     private void scope() {
@@ -237,13 +242,13 @@ final class ClassCheck {
                     "is @Transactional, but a write is applied on every replica, outside of transactions."
                             + " Remove it");
         }
-        if (name.startsWith(METRICS)) {
+        if (name.startsWith(METRICS) && !name.equals(METRICS + "Counted") && !name.equals(METRICS + "Timed")) {
             problems.error(
                     1013,
                     at,
                     "is @" + annotation.annotationType().getSimpleName()
-                            + " of MicroProfile Metrics, which fails or has no effect on a synthetic bean."
-                            + " Remove it");
+                            + " of MicroProfile Metrics, which has no effect on a replicated bean."
+                            + " Put it on a method of another bean that calls this one");
         }
     }
 
@@ -294,15 +299,12 @@ final class ClassCheck {
                 }
             }
         }
-        List<AnnotatedCallable<?>> callables = new ArrayList<>();
-        type.getMethods().forEach(callables::add);
-        type.getConstructors().forEach(callables::add);
-        for (AnnotatedCallable<?> callable : callables) {
+        for (AnnotatedMethod<?> callable : type.getMethods()) {
             if (callable.isAnnotationPresent(Inject.class)) {
                 for (AnnotatedParameter<?> parameter : callable.getParameters()) {
                     Class<?> of = raw(parameter.getBaseType());
                     if (replicated.contains(of)) {
-                        byField(of, callable instanceof AnnotatedMethod<?> method ? at(method) : where);
+                        byField(of, at(callable));
                     }
                 }
             }
@@ -314,7 +316,7 @@ final class ClassCheck {
                 1011,
                 at,
                 "injects the replicated bean " + of.getSimpleName()
-                        + " by constructor, initializer, Instance or Provider. Inject it into a field");
+                        + " by initializer, Instance or Provider. Inject it into a field or the constructor");
     }
 
     private static Class<?> raw(Type type) {

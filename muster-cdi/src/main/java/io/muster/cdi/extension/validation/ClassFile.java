@@ -74,6 +74,44 @@ final class ClassFile {
         }
     }
 
+    /**
+     * A parsed method descriptor (JVMS 4.3.3).
+     *
+     * @param parameters the descriptors of the parameters, without the receiver
+     * @param result the descriptor of the return type
+     */
+    record Descriptor(List<String> parameters, String result) {
+        static final String OBJECT = "Ljava/lang/Object;";
+
+        static Descriptor of(String text) {
+            List<String> parameters = new ArrayList<>();
+            int at = 1;
+            while (text.charAt(at) != ')') {
+                int end = at;
+                while (text.charAt(end) == '[') {
+                    end++;
+                }
+                end = (text.charAt(end) == 'L' ? text.indexOf(';', end) : end) + 1;
+                parameters.add(text.substring(at, end));
+                at = end;
+            }
+            return new Descriptor(parameters, text.substring(at + 1));
+        }
+
+        /** Returns how many stack or variable slots a value of a type takes. */
+        static int slots(String type) {
+            return switch (type) {
+                case "V" -> 0;
+                case "J", "D" -> 2;
+                default -> 1;
+            };
+        }
+
+        static boolean isReference(String type) {
+            return type.length() > 1;
+        }
+    }
+
     /** A method body before the bootstrap methods, which stand behind all methods, are known. */
     private record Code(String method, int start, int end) {}
 
@@ -129,6 +167,12 @@ final class ClassFile {
     /** Whether the class has a method of this name and descriptor with code. */
     boolean declares(String nameAndDescriptor) {
         return methods.containsKey(nameAndDescriptor);
+    }
+
+    /** Whether the class has a method whose code has attributes, such as line numbers. */
+    boolean hasDebugTables(String nameAndDescriptor) {
+        Code code = codes.get(nameAndDescriptor);
+        return code != null && u2(code.end() + 2 + 8 * u2(code.end())) > 0;
     }
 
     /** Returns the decoded code of a method. */

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -152,13 +153,13 @@ final class CodeWalk {
     }
 
     /** Descriptor of a method as class files write it. */
-    static String descriptor(Method method) {
+    static String descriptor(Executable method) {
         StringBuilder text = new StringBuilder("(");
         for (Class<?> parameter : method.getParameterTypes()) {
             text.append(parameter.descriptorString());
         }
         return text.append(')')
-                .append(method.getReturnType().descriptorString())
+                .append(method instanceof Method named ? named.getReturnType().descriptorString() : "V")
                 .toString();
     }
 }

@@ -2,15 +2,19 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.extension.validation.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import jakarta.inject.Provider;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,7 +49,11 @@ final class DataFlow {
     private final Map<String, String> changes = new LinkedHashMap<>();
     private final Set<Nondeterminism> sources = new LinkedHashSet<>();
     private final Map<Nondeterminism, String> reached = new LinkedHashMap<>();
+    private final Map<HeapObject, String> firstChanges = new HashMap<>();
+    private final @Nullable LocalFields local;
+    private Value result = Value.NONE;
     private boolean reseeds;
+    private boolean setsCalendar;
     private int steps;
     private int depth;
 
@@ -81,8 +89,26 @@ final class DataFlow {
      * @param changes for each state field whose contents change, the first operation that changes them
      * @param sources all non-deterministic inputs
      * @param reached for each input that reaches state or result, what it reaches
+     * @param neverAccepted the inputs that come from a field with which no earlier release deployed a bean
      */
-    record Findings(Map<String, String> changes, Set<Nondeterminism> sources, Map<Nondeterminism, String> reached) {}
+    record Findings(
+            Map<String, String> changes,
+            Set<Nondeterminism> sources,
+            Map<Nondeterminism, String> reached,
+            Set<Nondeterminism> neverAccepted) {}
+
+    /**
+     * A call from outside the analyzed code.
+     *
+     * @param method the name and descriptor
+     * @param arguments the receiver, if there is one, and the arguments
+     */
+    record Entry(Class<?> owner, String method, List<Value> arguments) {
+        static Entry of(Executable target, List<Value> arguments) {
+            String name = target instanceof Method ? target.getName() : "<init>";
+            return new Entry(target.getDeclaringClass(), name + CodeWalk.descriptor(target), arguments);
+        }
+    }
 
     private record Visit(CallChain chain, List<Value> arguments, Context context) {}
 
@@ -95,7 +121,17 @@ final class DataFlow {
         this.bean = bean;
         this.code = code;
         this.entersWrites = entersWrites;
-        this.fields = new FieldModel(this, injected);
+        this.local = null;
+        this.fields = new FieldModel(this, injected, null);
+    }
+
+    /** Prepares an analysis that also follows the fields that are not state. */
+    DataFlow(Class<?> bean, CodeWalk code, LocalFields local) {
+        this.bean = bean;
+        this.code = code;
+        this.entersWrites = true;
+        this.local = local;
+        this.fields = new FieldModel(this, local::isInjectionPoint, local);
     }
 
     /**
@@ -104,12 +140,24 @@ final class DataFlow {
      * @throws IOException if its code is unreadable or too large
      */
     Findings analyze(Method method) throws IOException {
-        Class<?> owner = method.getDeclaringClass();
-        String name = method.getName() + CodeWalk.descriptor(method);
-        CallChain chain = new CallChain(null, owner, name, isReviewed(bean) || isReviewed(owner, name));
-        Context context = new Context(new CallChain.Site(chain, -1), Value.NONE, false);
         List<Value> arguments = new ArrayList<>(Collections.nCopies(method.getParameterCount(), Value.NONE));
         arguments.addFirst(Value.of(new HeapObject.Bean(bean)));
+        return analyze(List.of(Entry.of(method, arguments)));
+    }
+
+    /**
+     * Analyzes calls that share one heap.
+     *
+     * @throws IOException if their code is unreadable or too large
+     */
+    Findings analyze(List<Entry> entries) throws IOException {
+        List<CallChain> chains = entries.stream()
+                .map(entry -> new CallChain(
+                        null,
+                        entry.owner(),
+                        entry.method(),
+                        isReviewed(bean) || isReviewed(entry.owner(), entry.method())))
+                .toList();
         int version;
         // Only the last pass counts: it is the first that sees the complete heap.
         do {
@@ -118,10 +166,24 @@ final class DataFlow {
             changes.clear();
             sources.clear();
             reached.clear();
-            reaches(interpret(context, chain, name, arguments), "the result");
+            for (int i = 0; i < entries.size(); i++) {
+                Context context = new Context(new CallChain.Site(chains.get(i), -1), Value.NONE, false);
+                result = interpret(
+                        context,
+                        chains.get(i),
+                        entries.get(i).method(),
+                        entries.get(i).arguments());
+                reaches(result, "the result");
+            }
         } while (version != heap.version() + fields.version());
         sources.removeIf(source -> reseeds && source.kind() == Kind.RANDOM_FIELD);
-        return new Findings(changes, sources, reached);
+        reached.keySet().removeIf(this::isOverwritten);
+        return new Findings(changes, sources, reached, fields.neverAccepted());
+    }
+
+    /** Returns the result of the last call that was analyzed. */
+    Value returned() {
+        return result;
     }
 
     Heap heap() {
@@ -155,8 +217,22 @@ final class DataFlow {
             if (object instanceof HeapObject.State(String field)) {
                 changes.putIfAbsent(field, operation + " in " + context.site().chain());
                 reachesState(context, value.dependingOn(target), field);
+            } else if (object instanceof HeapObject.Held(Field field)) {
+                fields.changed().add(field);
+            } else if (!context.site().chain().reviewed()) {
+                firstChanges.putIfAbsent(object, operation);
             }
         }
+    }
+
+    /** Returns the first operation that changes a local object, outside reviewed code. */
+    Optional<String> firstChange(HeapObject object) {
+        return Optional.ofNullable(firstChanges.get(object));
+    }
+
+    /** Returns whether an input is the time of a new calendar, and the analyzed code sets the time of a calendar. */
+    boolean isOverwritten(Nondeterminism source) {
+        return setsCalendar && source.kind() == Kind.CALENDAR;
     }
 
     void reachesState(Context context, Value value, String field) {
@@ -166,8 +242,8 @@ final class DataFlow {
     /** An exception is a result, unless it may be caught or only guards against a bug. */
     void thrown(Context context, Value exception) {
         boolean guard = exception.objects().stream()
-                .anyMatch(object -> object instanceof HeapObject.Local local
-                        && (local.type() == MatchException.class || local.type() == AssertionError.class));
+                .anyMatch(object -> object instanceof HeapObject.Local created
+                        && (created.type() == MatchException.class || created.type() == AssertionError.class));
         if (!context.mayCatch() && !guard) {
             reaches(exception, "a thrown exception");
         }
@@ -228,14 +304,20 @@ final class DataFlow {
             throw new IOException("its calls are nested more than " + DEPTH_MAX + " deep");
         }
         reseeds |= use.name().equals("setSeed");
-        Kind kind = kinds.computeIfAbsent(use, key -> Optional.ofNullable(Nondeterminism.of(key)))
-                .orElse(null);
+        setsCalendar |=
+                Calendar.class.isAssignableFrom(owner) && use.method().matches("setTime(InMillis)?\\(.*|clear\\(\\)V");
+        Kind kind = kinds.computeIfAbsent(use, this::kind).orElse(null);
         Value returned;
         if (kind != null) {
             String what = use.name().equals("<init>")
                     ? "new " + owner.getSimpleName()
                     : owner.getSimpleName() + "." + use.name();
             returned = jdk.call(context, owner, use, arguments, source(context, kind, what + "()"));
+        } else if (local != null
+                && Provider.class.isAssignableFrom(owner)
+                && use.name().matches("get|select")) {
+            // An injected lookup stands for the beans that it finds.
+            returned = arguments.getFirst();
         } else if (use.isVirtual()) {
             returned = dispatch(context, owner, use, arguments);
         } else {
@@ -243,6 +325,13 @@ final class DataFlow {
         }
         depth--;
         return returned;
+    }
+
+    /** Earlier releases accepted calendars, so only the check that may warn reports them. */
+    private Optional<Kind> kind(ClassFile.Use use) {
+        return local != null && Nondeterminism.createsCalendar(use)
+                ? Optional.of(Kind.CALENDAR)
+                : Optional.ofNullable(Nondeterminism.of(use));
     }
 
     private Value dispatch(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments)
@@ -254,7 +343,8 @@ final class DataFlow {
             Class<?> type =
                     switch (object) {
                         case HeapObject.Bean instance -> instance.type();
-                        case HeapObject.Local local -> local.type();
+                        case HeapObject.Local created -> created.type();
+                        case HeapObject.Shared shared -> shared.type();
                         default -> null;
                     };
             if (object instanceof HeapObject.Lambda lambda && lambda.method().equals(use.name())) {
@@ -298,7 +388,10 @@ final class DataFlow {
     private Value invoke(Context context, Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
         Class<?> owner = declaring(type, use.method());
         if (owner == null) {
-            return jdk.call(context, type, use, arguments, Value.NONE);
+            boolean distrusted = local != null && !local.trustsLibraries() && !JdkModel.isJdk(type) && !type.isEnum();
+            String what = type.getSimpleName() + "." + use.name() + "()";
+            return jdk.call(
+                    context, type, use, arguments, distrusted ? source(context, Kind.LIBRARY, what) : Value.NONE);
         }
         CallChain caller = context.site().chain();
         AnnotatedElement callee = executable(owner, use.method());
@@ -347,7 +440,7 @@ final class DataFlow {
     }
 
     /** The application is the bean's superclasses and the packages under the bean's root, such as {@code com.acme}. */
-    private boolean isApplication(Class<?> type) {
+    boolean isApplication(Class<?> type) {
         return !type.isArray()
                 && !JdkModel.isJdk(type)
                 && (root(type).equals(root(bean)) || type.isAssignableFrom(bean));

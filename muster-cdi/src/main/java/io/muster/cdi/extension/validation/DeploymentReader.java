@@ -5,6 +5,7 @@ import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
+import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
@@ -13,6 +14,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.TestRunners;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
@@ -27,6 +29,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,6 +51,9 @@ public final class DeploymentReader {
     private final Problems problems;
     private final Codecs codecs = new Codecs();
     private final CodeWalk code = new CodeWalk();
+    /** The fields that are not state although they lack {@code @Inject}. */
+    private final Set<Field> dependencies = new HashSet<>();
+
     private boolean releases;
 
     public DeploymentReader(BeanManager container, Config source, Problems problems) {
@@ -79,12 +85,23 @@ public final class DeploymentReader {
                 .orElse(false);
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));
-        List<ReplicatedBean<?>> beans = new ArrayList<>();
+        Map<AnnotatedType<?>, StateReader> valid = new LinkedHashMap<>();
         for (AnnotatedType<?> type : types) {
             if (new ClassCheck(type, container, problems).run(replicated)) {
-                beans.add(bean(type, replicated, beanKeys, level, onlyWarn));
+                StateReader state = new StateReader(type, container, code, codecs, problems);
+                valid.put(type, state);
+                dependencies.addAll(state.dependencies());
             }
         }
+        List<ReplicatedBean<?>> beans = new ArrayList<>();
+        List<ReplicatedBean<?>> faultless = new ArrayList<>();
+        valid.forEach((type, state) -> {
+            long before = problems.errorCount();
+            beans.add(bean(type, state, replicated, beanKeys, level, onlyWarn));
+            if (problems.errorCount() == before) {
+                faultless.add(beans.getLast());
+            }
+        });
         beans.sort(Comparator.<ReplicatedBean<?>, String>comparing(ReplicatedBean::group)
                 .thenComparing(ReplicatedBean::name)
                 .thenComparing(bean -> bean.javaClass().getName()));
@@ -100,9 +117,13 @@ public final class DeploymentReader {
                 checkLocalWrites(other, replicated);
             }
         }
-        return problems.rejection().isPresent()
-                ? Optional.empty()
-                : reading.config().map(config -> new Deployment(config, beans));
+        if (problems.rejection().isPresent()) {
+            // The phase in which this check usually runs will not come, and all problems are reported together.
+            reading.config()
+                    .ifPresent(config -> LocalValueCheck.check(new Deployment(config, faultless), container, problems));
+            return Optional.empty();
+        }
+        return reading.config().map(config -> new Deployment(config, beans));
     }
 
     /**
@@ -169,6 +190,7 @@ public final class DeploymentReader {
 
     private <T> ReplicatedBean<T> bean(
             AnnotatedType<T> type,
+            StateReader fields,
             Set<Class<?>> replicated,
             BeanKeys.Source beanKeys,
             Consistency fallback,
@@ -176,12 +198,7 @@ public final class DeploymentReader {
         Replicated annotation = Stereotypes.replicated(type).getFirst();
         Class<T> javaClass = type.getJavaClass();
         BeanKeys keys = new BeanKeys(name(type), beanKeys, problems);
-        Set<Field> injected = new HashSet<>();
-        for (AnnotatedField<?> field : type.getFields()) {
-            if (field.isAnnotationPresent(Inject.class)) {
-                injected.add(field.getJavaMember());
-            }
-        }
+        Set<Field> injected = fields.injected();
         MethodTable table = new MethodTable(type, problems);
         CodeCheck check = new CodeCheck(javaClass, table, code, injected, replicated, problems);
         check.reads();
@@ -194,9 +211,10 @@ public final class DeploymentReader {
         Map<ReplicatedBean.Signature, BeanMethod> methods =
                 new MethodReader(javaClass, table, codecs, keys, replicated, problems).read(level, check.exceptions());
         keys.checkUnused();
-        ObjectState state = new StateReader(type, injected, code, problems).read(codecs);
+        ObjectState state = fields.read();
         SnapshotMethods own = SnapshotMethodReader.read(javaClass, table, problems);
-        FlowCheck flow = new FlowCheck(javaClass, table, code, injected::contains, problems);
+        FlowCheck flow = new FlowCheck(
+                javaClass, table, code, field -> injected.contains(field) || dependencies.contains(field), problems);
         flow.reads();
         flow.writes(onlyWarn, own != null);
         check.firedEvents();

@@ -6,7 +6,11 @@ import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -21,7 +25,18 @@ final class FieldModel {
     private final Predicate<Field> injected;
     private final Set<String> assignedStatics = new HashSet<>();
 
-    FieldModel(DataFlow flow, Predicate<Field> injected) {
+    private final @Nullable LocalFields local;
+    private final Map<Field, Value> staticValues = new HashMap<>();
+    private final Set<Field> changed = new HashSet<>();
+    private final Set<Nondeterminism> neverAccepted = new HashSet<>();
+
+    /**
+     * Creates the model of one analysis.
+     *
+     * @param local null if the values of fields that are not state count as deterministic
+     */
+    FieldModel(DataFlow flow, Predicate<Field> injected, @Nullable LocalFields local) {
+        this.local = local;
         this.flow = flow;
         this.injected = injected;
     }
@@ -31,14 +46,30 @@ final class FieldModel {
         return assignedStatics.size();
     }
 
+    /** Returns what the analyzed code assigns to static fields. */
+    Map<Field, Value> staticValues() {
+        return staticValues;
+    }
+
+    /** Returns the fields other than state that the analyzed code assigns, or whose contents it changes. */
+    Set<Field> changed() {
+        return changed;
+    }
+
+    Set<Nondeterminism> neverAccepted() {
+        return neverAccepted;
+    }
+
     Value load(Context context, ClassFile.Use use, Value holder) {
         Field field = find(context, use);
         if (field == null) {
             return Value.NONE;
         }
         Value loaded = flow.heap().load(holder, slot(field));
-        if (isBean(holder)) {
-            if (isState(field)) {
+        if (local != null && !owners(holder, field).isEmpty() && !isState(holder, field)) {
+            loaded = loadLocal(context, holder, field, local).dependingOn(holder);
+        } else if (isBean(holder)) {
+            if (isState(holder, field)) {
                 loaded = Value.of(new HeapObject.State(name(field)));
             } else if (Stereotypes.isReplicated(field.getType())) {
                 loaded = Value.of(new HeapObject.Bean(field.getType()));
@@ -51,12 +82,61 @@ final class FieldModel {
         return field.getType().isPrimitive() ? loaded.onlySources() : loaded;
     }
 
+    /** Returns the beans and shared objects among the holders that have a field. */
+    private static List<HeapObject> owners(Value holder, Field field) {
+        Class<?> declaring = field.getDeclaringClass();
+        return holder.objects().stream()
+                .filter(object -> (object instanceof HeapObject.Bean bean && declaring.isAssignableFrom(bean.type()))
+                        || (object instanceof HeapObject.Shared shared && declaring.isAssignableFrom(shared.type())))
+                .toList();
+    }
+
+    private Value loadLocal(Context context, Value holder, Field field, LocalFields known) {
+        if (Stereotypes.isReplicated(field.getType())) {
+            return Value.of(new HeapObject.Bean(field.getType()));
+        }
+        Value initial = Value.NONE;
+        for (HeapObject owner : owners(holder, field)) {
+            if (owner instanceof HeapObject.Bean(Class<?> type)) {
+                initial = initial.or(known.initial(type, field));
+            } else if (owner instanceof HeapObject.Shared(Class<?> type, boolean managed) && managed) {
+                known.used().add(type);
+                initial = initial.or(known.initial(type, field));
+            }
+        }
+        Value loaded = current(context, field, initial, known);
+        if (isBean(holder) && !Modifier.isTransient(field.getModifiers()) && !isInjected(field)) {
+            neverAccepted.addAll(loaded.sources());
+        }
+        return loaded;
+    }
+
+    /** Returns the value of a field that is not state. Its inputs count as used here, so that a review covers them. */
+    private Value current(Context context, Field field, Value initial, LocalFields known) {
+        if (isGenerator(field)) {
+            return flow.source(context, Kind.RANDOM_FIELD, "the generator " + name(field));
+        }
+        Value value = initial.objects().isEmpty()
+                ? Value.of(new HeapObject.Held(field))
+                : new Value(initial.objects(), Set.of());
+        for (Nondeterminism source : initial.sources()) {
+            String what =
+                    source.what().endsWith(name(field)) ? source.what() : source.what() + " through " + name(field);
+            value = value.or(flow.source(context, source.kind(), what));
+        }
+        return known.changed().contains(field)
+                ? value.or(flow.source(context, Kind.LOCAL_STATE, "the unreplicated field " + name(field)))
+                : value;
+    }
+
     void store(Context context, ClassFile.Use use, Value holder, Value value) {
         Field field = find(context, use);
         if (field == null) {
             return;
         }
-        if (isBean(holder) && isState(field)) {
+        if (local != null && !owners(holder, field).isEmpty() && !isState(holder, field)) {
+            changed.add(field);
+        } else if (isBean(holder) && isState(holder, field)) {
             // CodeCheck reports such an assignment in a read.
             flow.reachesState(context, value, name(field));
         } else if (Modifier.isTransient(field.getModifiers())) {
@@ -80,18 +160,48 @@ final class FieldModel {
                 || type == AtomicLong.class
                 || ((type == int.class || type == long.class)
                         && assignedStatics.contains(use.owner() + "." + use.name()));
-        return counter ? flow.source(context, Kind.STATIC_FIELD, "the static field " + name(field)) : Value.NONE;
+        if (counter && !isInitializing(context.site().chain())) {
+            return flow.source(context, Kind.STATIC_FIELD, "the static field " + name(field));
+        }
+        Class<?> owner = field.getDeclaringClass();
+        if (local == null || field.isSynthetic() || field.isEnumConstant() || !flow.isApplication(owner)) {
+            return Value.NONE;
+        }
+        if (isInitializing(context.site().chain()) && staticValues.containsKey(field)) {
+            return staticValues.getOrDefault(field, Value.NONE);
+        }
+        if (!Modifier.isFinal(field.getModifiers())
+                || Map.class.isAssignableFrom(type)
+                || Collection.class.isAssignableFrom(type)) {
+            local.used().add(owner);
+        }
+        Value loaded = current(context, field, local.initial(field), local);
+        return type.isPrimitive() ? loaded.onlySources() : loaded;
     }
 
-    void storeStatic(ClassFile.Use use) {
+    private static boolean isInitializing(CallChain chain) {
+        return chain.start().startsWith("<clinit>");
+    }
+
+    void storeStatic(Context context, ClassFile.Use use, Value value) {
         assignedStatics.add(use.owner() + "." + use.name());
+        Field field = local == null ? null : find(context, use);
+        if (field != null) {
+            changed.add(field);
+            staticValues.merge(field, value.dependingOn(context.condition()), Value::or);
+        }
     }
 
     private static boolean isBean(Value holder) {
         return holder.objects().stream().anyMatch(HeapObject.Bean.class::isInstance);
     }
 
-    private boolean isState(Field field) {
+    private boolean isState(Value holder, Field field) {
+        LocalFields known = local;
+        if (known != null) {
+            return holder.objects().stream()
+                    .anyMatch(object -> object instanceof HeapObject.Bean bean && known.isState(bean.type(), field));
+        }
         return !Modifier.isTransient(field.getModifiers()) && !isInjected(field);
     }
 
@@ -110,11 +220,11 @@ final class FieldModel {
                 .anyMatch(each -> each.annotationType().getName().equals(annotation));
     }
 
-    private static String slot(Field field) {
+    static String slot(Field field) {
         return (Modifier.isTransient(field.getModifiers()) ? Heap.TRANSIENT : "") + name(field);
     }
 
-    private static String name(Field field) {
+    static String name(Field field) {
         return CallChain.simpleName(field.getDeclaringClass()) + "." + field.getName();
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /** Reports reads that change the contents of state (problem 1120) and non-deterministic writes (1121 and 1122). */
 final class FlowCheck {
-    private static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
+    static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
 
     private final Class<?> bean;
     private final MethodTable table;
@@ -75,8 +75,7 @@ final class FlowCheck {
             if (target == null || (ownStorage && source.kind() == Kind.IO) || !reported.add(source.what())) {
                 continue;
             }
-            String text = uses(source) + ", which can differ between replicas and affects " + target + ". "
-                    + source.kind().remedy() + ACCEPT;
+            String text = effect(source, target);
             // Math.pow is exact for integer arguments, and a joined task may well be deterministic.
             if (onlyWarn || source.kind() == Kind.POWER || source.kind() == Kind.THREADS) {
                 problems.warning(1122, where, text);
@@ -95,6 +94,12 @@ final class FlowCheck {
                                 + source.kind().remedy() + ACCEPT);
             }
         }
+    }
+
+    /** Describes how an input affects the state or the result, and the remedy. */
+    static String effect(Nondeterminism source, String target) {
+        return uses(source) + ", which can differ between replicas and affects " + target + ". "
+                + source.kind().remedy() + ACCEPT;
     }
 
     private static String uses(Nondeterminism source) {

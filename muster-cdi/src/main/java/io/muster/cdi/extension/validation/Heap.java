@@ -37,6 +37,9 @@ final class Heap {
             loaded = loaded.or(
                     switch (object) {
                         case HeapObject.State state -> slot.startsWith(TRANSIENT) ? Value.NONE : Value.of(state);
+                        case HeapObject.Held held -> Value.of(held);
+                        // An injected lookup or collection stands for its elements.
+                        case HeapObject.Shared shared -> slot.equals(ELEMENTS) ? Value.of(shared) : content;
                         case HeapObject.Lambda lambda -> content;
                         default -> withoutReplacedState(content);
                     });
@@ -53,7 +56,7 @@ final class Heap {
             return content;
         }
         Set<HeapObject> kept = content.objects().stream()
-                .filter(object -> !(object instanceof HeapObject.State))
+                .filter(object -> !(object instanceof HeapObject.State || object instanceof HeapObject.Held))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         return new Value(kept, content.sources());
     }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.extension.validation.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.extension.validation.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.MethodBody.Instruction;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -151,10 +152,7 @@ final class MethodInterpreter {
         int width = Descriptor.slots(use.descriptor());
         switch (instruction.opcode()) {
             case 178 -> push(flow.fields().loadStatic(context(), use), width);
-            case 179 -> {
-                pop(width);
-                flow.fields().storeStatic(use);
-            }
+            case 179 -> flow.fields().storeStatic(context(), use, pop(width));
             case 180 -> push(flow.fields().load(context(), use, pop(1)), width);
             case ClassFile.PUTFIELD -> {
                 Value value = pop(width);

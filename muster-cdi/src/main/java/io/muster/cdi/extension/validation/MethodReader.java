@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.cdi.Read;
 import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
@@ -129,7 +130,14 @@ final class MethodReader {
             return null;
         }
         FailureCodec failureCodec = failures(method, thrown);
-        failureCodec.problems().forEach(problem -> problems.warning(1204, problem.path(), sentence(problem)));
+        failureCodec
+                .problems()
+                .forEach(problem -> problems.warning(
+                        1204,
+                        problem.path(),
+                        problem.reason()
+                                + ". This affects only a caller on a standby, a bulk call and a repeated call. "
+                                + problem.advice()));
         return new WriteMethod(
                 where,
                 id,
@@ -149,7 +157,7 @@ final class MethodReader {
         Set<Class<?>> failures = new HashSet<>(Arrays.asList(method.getExceptionTypes()));
         failures.addAll(thrown);
         failures.removeIf(type -> !Exception.class.isAssignableFrom(type));
-        return codecs.failures(sorted(failures), plain(method));
+        return codecs.allFailures(sorted(failures), plain(method));
     }
 
     /** Routes the calls of a migration to a failure, because they would change one replica only. */

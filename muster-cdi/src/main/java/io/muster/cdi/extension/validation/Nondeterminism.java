@@ -18,6 +18,7 @@ record Nondeterminism(Kind kind, String what, CallChain chain) {
     /** The kinds of non-determinism, each with its replacement. */
     enum Kind {
         CLOCK("Inject a @Deterministic Clock, or use ApplyContext.time()"),
+        CALENDAR("Set its time from ApplyContext.time() or a @Deterministic Clock"),
         RANDOM(RANDOM_REMEDY),
         RANDOM_FIELD(RANDOM_REMEDY),
         UUID("Use ApplyContext.nextUuid()"),
@@ -27,6 +28,8 @@ record Nondeterminism(Kind kind, String what, CallChain chain) {
         DEFAULTS("Name the zone, locale or charset, such as ZoneOffset.UTC"),
         IDENTITY("Derive the value from the object's fields"),
         STATIC_FIELD("Keep the value in a state field of the bean"),
+        LOCAL_STATE("Keep the value in a state field of a replicated bean"),
+        LIBRARY(ARGUMENT_REMEDY),
         MATH("Use StrictMath"),
         POWER("Use StrictMath");
 
@@ -100,6 +103,13 @@ record Nondeterminism(Kind kind, String what, CallChain chain) {
             new Rule(Kind.IDENTITY, "java/lang/System\\.identityHashCode"),
             new Rule(Kind.MATH, "java/lang/Math\\.(sin|cos|tan|tanh|exp|log|log10|cbrt)\\("),
             new Rule(Kind.POWER, "java/lang/Math\\.pow\\("));
+
+    /** Returns whether a call creates a calendar that starts at the current time. */
+    static boolean createsCalendar(ClassFile.Use call) {
+        return call.owner().matches("java/util/(Gregorian)?Calendar")
+                && (call.name().equals("getInstance")
+                        || (call.name().equals("<init>") && !call.descriptor().startsWith("(I")));
+    }
 
     /** Returns the kind of non-determinism that a call introduces, or null. */
     static @Nullable Kind of(ClassFile.Use call) {

@@ -1,35 +1,102 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.ObjectGraph;
+import io.muster.StoredAsJson;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
 import io.muster.codec.StateField;
+import io.muster.codec.TypeVariables;
+import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1208. */
 final class StateReader {
+    private static final Set<String> LOGGERS = Set.of(
+            "java.lang.System$Logger",
+            "java.util.logging.Logger",
+            "org.slf4j.Logger",
+            "org.jboss.logging.Logger",
+            "org.apache.logging.log4j.Logger",
+            "org.apache.log4j.Logger",
+            "org.apache.commons.logging.Log");
+
     private final AnnotatedType<?> type;
     private final CodeWalk code;
     private final Problems problems;
-    private final Set<Field> injected;
+    private final BeanContainer container;
+    private final Codecs codecs;
+    private final LocalFields local;
+    private final Set<Field> injected = new HashSet<>();
+    private final Set<Field> dependencies = new HashSet<>();
 
-    StateReader(AnnotatedType<?> type, Set<Field> injected, CodeWalk code, Problems problems) {
+    StateReader(AnnotatedType<?> type, BeanContainer container, CodeWalk code, Codecs codecs, Problems problems) {
         this.type = type;
-        this.injected = injected;
+        this.container = container;
         this.code = code;
+        this.codecs = codecs;
         this.problems = problems;
+        this.local = new LocalFields(
+                type.getJavaClass(), code, new InjectedValues(container, false), (bean, field) -> true, false);
+        for (AnnotatedField<?> field : type.getFields()) {
+            if (field.isAnnotationPresent(Inject.class)) {
+                injected.add(field.getJavaMember());
+            }
+        }
+        for (Field field : LocalFields.fields(type.getJavaClass())) {
+            if (isState(field) && isDependency(field)) {
+                dependencies.add(field);
+            }
+        }
+        injected.addAll(dependencies);
     }
 
-    ObjectState read(Codecs codecs) {
+    /** Returns the fields that have {@code @Inject}, and the {@link #dependencies}. */
+    Set<Field> injected() {
+        return injected;
+    }
+
+    /** Returns the fields that hold a logger, or a bean that was injected into a constructor or initializer. */
+    Set<Field> dependencies() {
+        return dependencies;
+    }
+
+    /** An injected object that can be stored has always been state, and existing snapshots contain it. */
+    private boolean isDependency(Field field) {
+        if (field.isAnnotationPresent(ObjectGraph.class) || field.isAnnotationPresent(StoredAsJson.class)) {
+            return false;
+        }
+        if (LOGGERS.contains(field.getType().getName())) {
+            return true;
+        }
+        Set<HeapObject> objects = local.initial(type.getJavaClass(), field).objects();
+        if (objects.isEmpty()
+                || !objects.stream().allMatch(object -> object instanceof HeapObject.Shared bean && bean.managed())) {
+            return false;
+        }
+        Type declared = new TypeVariables(type.getJavaClass()).resolve(field.getGenericType());
+        return Stereotypes.isReplicated(field.getType())
+                || Stream.of(field.getType().getAnnotations())
+                        .anyMatch(annotation -> container.isNormalScope(annotation.annotationType()))
+                || !codecs.problems(declared, id(field)).isEmpty();
+    }
+
+    ObjectState read() {
         ObjectState state = codecs.of(type.getJavaClass(), this::isState, "");
         Map<String, Field> fields = new HashMap<>();
         Set<String> twice = new HashSet<>();
@@ -80,16 +147,26 @@ final class StateReader {
     }
 
     /**
-     * Checks that a final field of an immutable type is a compile-time constant, because it is not part of the state.
+     * Checks that a final field of an immutable type has the same value in every instance, because it is not part of
+     * the state. It may hold configuration, which {@link LocalValueCheck} keeps out of writes.
      */
     private void checkConstant(String id, Field field) {
         try {
-            if (!code.file(field.getDeclaringClass()).constantFields().contains(field.getName())) {
+            if (code.file(field.getDeclaringClass()).constantFields().contains(field.getName())) {
+                return;
+            }
+            Optional<String> input = local.initial(type.getJavaClass(), field).sources().stream()
+                    .filter(source -> source.kind() != Nondeterminism.Kind.ENVIRONMENT)
+                    .map(Nondeterminism::what)
+                    .findFirst();
+            if (input.isPresent() || !local.unread().isEmpty()) {
                 problems.error(
                         1207,
                         id,
-                        "is final and immutable, so it is not state, but each instance computes its own value. Make it"
-                                + " static final if it is a constant, or not final if it is state");
+                        "is final and immutable, so it is not state, but each instance computes its own value"
+                                + input.map(what -> " from " + what).orElse("")
+                                + ". Make it static final if it is a constant. If it is state, remove"
+                                + " final and set it in a write");
             }
         } catch (IOException e) {
             problems.warning(1415, id, "cannot be checked for a constant value: " + e.getMessage());

@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.extension.model;
 
 /** Recognizes that the test runner of a runtime is starting the application. */
 public final class TestRunners {

@@ -1,9 +1,8 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.extension.model;
 
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
-import io.muster.cdi.extension.model.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@code .max-staleness}, which override annotations. An invalid value is problem 1502 and an unused key is problem
  * 1501.
  */
-final class BeanKeys {
+public final class BeanKeys {
     private final String prefix;
     private final Source source;
     private final Set<String> asked = new HashSet<>();
@@ -35,9 +34,9 @@ final class BeanKeys {
      * @param names all keys of beans that are set, as far as sources list them
      * @param value the value of a key, null if it is not set
      */
-    record Source(SortedSet<String> names, Function<String, @Nullable String> value) {
+    public record Source(SortedSet<String> names, Function<String, @Nullable String> value) {
         /** Takes the keys of beans from all names of a configuration. */
-        static Source of(Collection<String> all, Function<String, @Nullable String> value) {
+        public static Source of(Collection<String> all, Function<String, @Nullable String> value) {
             SortedSet<String> names = new TreeSet<>();
             for (String name : all) {
                 if (name.startsWith(ConfigKeys.BEAN_PREFIX) && value.apply(name) != null) {
@@ -48,7 +47,7 @@ final class BeanKeys {
         }
 
         /** Reports keys of beans that do not exist. */
-        void checkBeans(Collection<String> beans, Problems problems) {
+        public void checkBeans(Collection<String> beans, Problems problems) {
             for (String key : names) {
                 boolean known = beans.stream().anyMatch(bean -> key.startsWith(ConfigKeys.BEAN_PREFIX + bean + "."));
                 if (!known) {
@@ -58,24 +57,24 @@ final class BeanKeys {
         }
     }
 
-    BeanKeys(String bean, Source source, Problems problems) {
+    public BeanKeys(String bean, Source source, Problems problems) {
         this.prefix = ConfigKeys.BEAN_PREFIX + bean + ".";
         this.source = source;
         this.problems = problems;
     }
 
     /** Deadline of a method. */
-    Optional<Duration> timeout(String method) {
+    public Optional<Duration> timeout(String method) {
         return value(method, "timeout", BeanKeys::positive);
     }
 
     /** How old the state may be for a bounded read. */
-    Optional<Duration> maxStaleness(String method) {
+    public Optional<Duration> maxStaleness(String method) {
         return value(method, "max-staleness", BeanKeys::positive);
     }
 
     /** Reads a duration that is neither zero nor negative. */
-    static Duration positive(String text) {
+    public static Duration positive(String text) {
         Duration duration = MusterConfig.duration(text);
         if (duration.isZero() || duration.isNegative()) {
             throw new IllegalArgumentException("'" + text + "' is not positive. Use a positive duration");
@@ -84,7 +83,7 @@ final class BeanKeys {
     }
 
     /** Level of a read. */
-    Optional<Consistency> level(String method) {
+    public Optional<Consistency> level(String method) {
         return value(method, "consistency", text -> {
             try {
                 return Consistency.valueOf(
@@ -112,7 +111,7 @@ final class BeanKeys {
     }
 
     /** Reports keys that no method asked for. */
-    void checkUnused() {
+    public void checkUnused() {
         for (String key : source.names()) {
             if (key.startsWith(prefix) && !asked.contains(key)) {
                 List<String> known = new ArrayList<>(new TreeSet<>(asked));

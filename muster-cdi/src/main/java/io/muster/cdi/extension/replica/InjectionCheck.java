@@ -1,18 +1,21 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.Annotated;
+import jakarta.enterprise.inject.spi.AnnotatedParameter;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.inject.Provider;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Field;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * Reports problems 1011 and 1114 for replicated beans that are injected by an interface or superclass. The container
  * can resolve those only after discovery.
  */
-public final class InjectionCheck {
+final class InjectionCheck {
     private final ReplicatedBean<?> bean;
     private final BeanManager container;
     private final Map<Class<?>, ReplicatedBean<?>> all;
     private final Problems problems;
 
-    public InjectionCheck(
+    InjectionCheck(
             ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
         this.bean = bean;
         this.container = container;
@@ -35,34 +38,61 @@ public final class InjectionCheck {
     }
 
     /** Checks an injection point that the container resolves. */
-    public void check(InjectionPoint point) {
+    void check(InjectionPoint point) {
         String where =
                 bean.javaClass().getSimpleName() + "." + point.getMember().getName();
         boolean later = point.getType() instanceof ParameterizedType generic
                 && (generic.getRawType() == Instance.class || generic.getRawType() == Provider.class);
         Type type = later ? ((ParameterizedType) point.getType()).getActualTypeArguments()[0] : point.getType();
         ReplicatedBean<?> other = resolve(type, point.getQualifiers());
-        if (other == null) {
+        if (other == null || (!later && point.getMember() instanceof Constructor)) {
             return;
         }
         problems.error(
                 1011,
                 where,
                 "injects the replicated bean " + other.javaClass().getSimpleName()
-                        + " by constructor, initializer, Instance or Provider. Inject it into a field");
+                        + " by initializer, Instance or Provider. Inject it into a field or the constructor");
     }
 
-    /** Checks a field that holds another replicated bean. */
-    public void check(Field field, Class<?> type) {
+    /** Checks a field or constructor parameter that receives another replicated bean. */
+    void check(String point, Class<?> type) {
         ReplicatedBean<?> other = all.get(type);
         if (other != null && !other.group().equals(bean.group())) {
             problems.error(
                     1114,
-                    bean.javaClass().getSimpleName() + "." + field.getName(),
+                    bean.javaClass().getSimpleName() + "." + point,
                     "injects " + type.getSimpleName() + " of group " + other.group() + " into a bean of group "
                             + bean.group()
                             + ": such calls are neither atomic nor deterministic. Call it from outside");
         }
+    }
+
+    /** Checks that a property which Muster supplies has a value. */
+    void checkProperty(String name, Annotated point) {
+        try {
+            ConfigValues.of(point);
+        } catch (NoSuchElementException | IllegalArgumentException e) {
+            problems.error(
+                    1130,
+                    bean.javaClass().getSimpleName() + "." + name,
+                    "is a @ConfigProperty that cannot be injected: " + e.getMessage()
+                            + ". Set the property, or give it a defaultValue");
+        }
+    }
+
+    /** Reports a property that only an initializer method receives. Returns whether the point is one. */
+    boolean refuseProperty(AnnotatedParameter<?> point) {
+        boolean refused = ConfigValues.isUnsatisfied(point, container);
+        if (refused) {
+            problems.error(
+                    1130,
+                    bean.javaClass().getSimpleName() + "."
+                            + point.getDeclaringCallable().getJavaMember().getName(),
+                    "takes a @ConfigProperty, which the container does not supply to an initializer"
+                            + " of a replicated bean." + " Inject it into a field or the constructor");
+        }
+        return refused;
     }
 
     private @Nullable ReplicatedBean<?> resolve(Type type, Set<Annotation> qualifiers) {

@@ -1,0 +1,203 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.Deterministic;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import io.muster.codec.TypeVariables;
+import jakarta.enterprise.inject.AmbiguousResolutionException;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Default;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import jakarta.inject.Provider;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the data-flow analysis what the container injects at an injection point. */
+final class InjectedValues {
+    private static final String CONFIG_PROPERTY = "org.eclipse.microprofile.config.inject.ConfigProperty";
+
+    /** The injected types, and the annotations of such types or points, whose values belong to one node or request. */
+    private static final Map<String, Kind> LOCAL = Map.of(
+            "org.eclipse.microprofile.config.inject.ConfigProperties", Kind.ENVIRONMENT,
+            "io.smallrye.config.ConfigMapping", Kind.ENVIRONMENT,
+            "org.eclipse.microprofile.jwt.Claim", Kind.ENVIRONMENT,
+            "org.eclipse.microprofile.jwt.JsonWebToken", Kind.ENVIRONMENT,
+            "java.security.Principal", Kind.ENVIRONMENT,
+            "org.eclipse.microprofile.rest.client.inject.RestClient", Kind.IO,
+            "jakarta.persistence.EntityManager", Kind.IO,
+            "jakarta.persistence.PersistenceContext", Kind.IO);
+
+    private final BeanContainer container;
+    private final boolean resolves;
+
+    /**
+     * Creates the model of a container.
+     *
+     * @param resolves whether the container can resolve beans yet; if not, each point receives its declared type
+     */
+    InjectedValues(BeanContainer container, boolean resolves) {
+        this.container = container;
+        this.resolves = resolves;
+    }
+
+    /** Some containers inject a field with a qualifier without {@code @Inject}. */
+    boolean isInjectionPoint(Field field) {
+        return !Modifier.isStatic(field.getModifiers())
+                && !field.isAnnotationPresent(Produces.class)
+                && Stream.of(field.getAnnotations())
+                        .map(Annotation::annotationType)
+                        .anyMatch(type -> type == Inject.class
+                                || container.isQualifier(type)
+                                || LOCAL.containsKey(type.getName()));
+    }
+
+    /**
+     * Returns the value of a field or parameter.
+     *
+     * @param name the point for messages, such as {@code Stock.clock}
+     * @param producers returns what a producer method or field of a class yields, or null if its code is not read
+     */
+    Value of(
+            AnnotatedElement point,
+            Type declared,
+            String name,
+            BiFunction<Class<?>, Member, @Nullable Value> producers) {
+        Type type = declared instanceof ParameterizedType generic
+                        && Provider.class.isAssignableFrom(TypeVariables.erasure(declared))
+                ? generic.getActualTypeArguments()[0]
+                : declared;
+        Class<?> wanted = TypeVariables.erasure(type);
+        Value local = local(point, wanted, name);
+        if (!resolves) {
+            return local.or(Value.of(new HeapObject.Shared(wanted, true)));
+        }
+        if (!local.sources().isEmpty() || point.isAnnotationPresent(Deterministic.class)) {
+            return local;
+        }
+        Value value = Value.NONE;
+        for (Bean<?> bean : beans(type, point)) {
+            Class<?> owner = bean.getBeanClass();
+            Value known;
+            if (owner != null && wanted.isAssignableFrom(owner)) {
+                known = Value.of(
+                        Stereotypes.isReplicated(owner)
+                                ? new HeapObject.Bean(owner)
+                                : new HeapObject.Shared(owner, true));
+            } else {
+                Member producer = owner == null ? null : producer(bean, owner);
+                known = owner == null || producer == null ? null : producers.apply(owner, producer);
+            }
+            value = value.or(known == null ? unread(wanted, name) : known);
+        }
+        return value;
+    }
+
+    private static Value local(AnnotatedElement point, Class<?> wanted, String name) {
+        List<String> marks = Stream.concat(
+                        Stream.of(wanted),
+                        Stream.concat(Stream.of(point.getAnnotations()), Stream.of(wanted.getAnnotations()))
+                                .map(Annotation::annotationType))
+                .map(Class::getName)
+                .toList();
+        if (marks.contains(CONFIG_PROPERTY)) {
+            return source(Kind.ENVIRONMENT, "the @ConfigProperty " + name);
+        }
+        return marks.stream()
+                .filter(LOCAL::containsKey)
+                .findFirst()
+                .map(LOCAL::get)
+                .map(kind -> injected(kind, wanted, name))
+                .orElse(Value.NONE);
+    }
+
+    /** A clock or generator of a library is taken to be that of the system. */
+    private static Value unread(Class<?> wanted, String name) {
+        if (InstantSource.class.isAssignableFrom(wanted)) {
+            return injected(Kind.CLOCK, wanted, name);
+        }
+        return RandomGenerator.class.isAssignableFrom(wanted) ? injected(Kind.RANDOM, wanted, name) : Value.NONE;
+    }
+
+    private static Value injected(Kind kind, Class<?> type, String name) {
+        return source(kind, "the injected " + type.getSimpleName() + " " + name);
+    }
+
+    /** The chain is a placeholder: the source is reported where a write loads it. */
+    private static Value source(Kind kind, String what) {
+        CallChain container = new CallChain(null, BeanContainer.class, "inject()", false);
+        return new Value(Set.of(), Set.of(new Nondeterminism(kind, what, container)));
+    }
+
+    /** A lookup may have several candidates, and the code can use each of them. */
+    private Collection<Bean<?>> beans(Type type, AnnotatedElement point) {
+        Annotation[] qualifiers = Stream.of(point.getAnnotations())
+                .filter(annotation -> container.isQualifier(annotation.annotationType()))
+                .map(annotation ->
+                        annotation instanceof Named named && named.value().isEmpty() && point instanceof Field field
+                                ? NamedLiteral.of(field.getName())
+                                : annotation)
+                .toArray(Annotation[]::new);
+        Set<Bean<?>> candidates = Set.of();
+        try {
+            candidates = container.getBeans(type, qualifiers);
+            return candidates.isEmpty() ? candidates : List.of(container.resolve(candidates));
+        } catch (AmbiguousResolutionException | IllegalArgumentException e) {
+            return candidates.stream()
+                    .sorted(Comparator.comparing(bean -> String.valueOf(bean.getBeanClass())))
+                    .toList();
+        }
+    }
+
+    /** A bean does not name its producer, so this is the only member with the bean's type and qualifiers, or null. */
+    private @Nullable Member producer(Bean<?> bean, Class<?> owner) {
+        Set<Annotation> qualifiers = distinctive(bean.getQualifiers().stream());
+        List<Member> found = Stream.<Member>concat(
+                        Stream.of(owner.getDeclaredMethods()), Stream.of(owner.getDeclaredFields()))
+                .filter(member -> !member.isSynthetic()
+                        && bean.getTypes()
+                                .contains(
+                                        member instanceof Method method
+                                                ? method.getGenericReturnType()
+                                                : ((Field) member).getGenericType()))
+                .filter(member -> produces((AnnotatedElement) member, bean, qualifiers))
+                .toList();
+        return found.size() == 1 ? found.getFirst() : null;
+    }
+
+    /** Some containers take a scope for {@code @Produces}. */
+    private boolean produces(AnnotatedElement member, Bean<?> bean, Set<Annotation> qualifiers) {
+        Named named = member.getAnnotation(Named.class);
+        return (member.isAnnotationPresent(Produces.class) || member.isAnnotationPresent(bean.getScope()))
+                && (named == null || named.value().isEmpty() || named.value().equals(bean.getName()))
+                && distinctive(Stream.of(member.getAnnotations())).equals(qualifiers);
+    }
+
+    private Set<Annotation> distinctive(Stream<Annotation> annotations) {
+        return annotations
+                .filter(each -> container.isQualifier(each.annotationType()))
+                .filter(each -> !(each instanceof Any || each instanceof Default || each instanceof Named))
+                .collect(Collectors.toSet());
+    }
+}

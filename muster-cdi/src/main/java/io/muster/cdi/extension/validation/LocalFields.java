@@ -1,0 +1,268 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.extension.validation.DataFlow.Entry;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import io.muster.codec.TypeVariables;
+import jakarta.annotation.PostConstruct;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the data-flow analysis knows about the fields that each node has for itself: static fields, the fields of
+ * injected beans, and those fields of a replicated bean that are not state.
+ *
+ * <p>The initial value of a field comes from an analysis of the code that initializes its class or bean.
+ */
+final class LocalFields {
+    private static final String STATIC_INITIALIZER = "<clinit>()V";
+
+    private final Class<?> bean;
+    private final CodeWalk code;
+    private final InjectedValues injected;
+    private final BiPredicate<Class<?>, Field> state;
+    private final boolean trustsLibraries;
+
+    private final Map<Class<?>, Map<Field, Value>> instances = new HashMap<>();
+    private final Map<Class<?>, Map<Field, Value>> statics = new HashMap<>();
+    private final Map<Member, Value> products = new HashMap<>();
+    private final Set<Field> changed = new HashSet<>();
+    private final Set<Class<?>> used = new LinkedHashSet<>();
+    private final Set<Class<?>> unread = new LinkedHashSet<>();
+
+    /**
+     * Prepares the analyses of one replicated bean.
+     *
+     * @param state tells whether a field of a replicated class is state
+     * @param trustsLibraries whether the result of code that is not read counts as deterministic
+     */
+    LocalFields(
+            Class<?> bean,
+            CodeWalk code,
+            InjectedValues injected,
+            BiPredicate<Class<?>, Field> state,
+            boolean trustsLibraries) {
+        this.bean = bean;
+        this.code = code;
+        this.injected = injected;
+        this.state = state;
+        this.trustsLibraries = trustsLibraries;
+    }
+
+    boolean isState(Class<?> replicated, Field field) {
+        return state.test(replicated, field);
+    }
+
+    boolean isInjectionPoint(Field field) {
+        return injected.isInjectionPoint(field);
+    }
+
+    boolean trustsLibraries() {
+        return trustsLibraries;
+    }
+
+    /** Returns the fields that are known to change after their initialization. Callers add to the set. */
+    Set<Field> changed() {
+        return changed;
+    }
+
+    /** Returns the classes whose fields were loaded, and whose methods any other code may call. */
+    Set<Class<?>> used() {
+        return used;
+    }
+
+    /** Returns the classes whose initialization could not be analyzed. */
+    Set<Class<?>> unread() {
+        return unread;
+    }
+
+    /** Returns the value of a field when the container has initialized a bean of a class. */
+    Value initial(Class<?> type, Field field) {
+        if (!instances.containsKey(type)) {
+            // Beans may refer to each other.
+            instances.put(type, Map.of());
+            instances.put(type, construct(type));
+        }
+        return instances.getOrDefault(type, Map.of()).getOrDefault(field, Value.NONE);
+    }
+
+    /** Returns the value of a static field when its class is initialized. */
+    Value initial(Field field) {
+        Class<?> type = field.getDeclaringClass();
+        if (!statics.containsKey(type)) {
+            statics.put(type, Map.of());
+            statics.put(type, initialize(type));
+        }
+        return statics.getOrDefault(type, Map.of()).getOrDefault(field, Value.NONE);
+    }
+
+    DataFlow flow() {
+        return new DataFlow(bean, code, this);
+    }
+
+    private Map<Field, Value> initialize(Class<?> type) {
+        Map<Field, Value> values = new HashMap<>();
+        DataFlow flow = flow();
+        try {
+            if (code.file(type).declares(STATIC_INITIALIZER)) {
+                flow.analyze(List.of(new Entry(type, STATIC_INITIALIZER, List.of())));
+                flow.fields().staticValues().forEach((field, value) -> values.put(field, export(flow, value, field)));
+            }
+        } catch (IOException | RuntimeException | LinkageError e) {
+            unread.add(type);
+        }
+        return values;
+    }
+
+    private Map<Field, Value> construct(Class<?> type) {
+        Map<Field, Value> values = new HashMap<>();
+        DataFlow flow = flow();
+        CallChain.Site site = new CallChain.Site(new CallChain(null, type, "<init>()V", false), -1);
+        Value instance = Value.of(new HeapObject.Local(site, type));
+        TypeVariables variables = new TypeVariables(type);
+        try {
+            for (Field field : fields(type)) {
+                if (injected.isInjectionPoint(field)) {
+                    Value value = injected.of(
+                            field, variables.resolve(field.getGenericType()), FieldModel.name(field), this::product);
+                    values.put(field, value);
+                    flow.heap().store(instance, FieldModel.slot(field), value);
+                }
+            }
+            List<Entry> entries = new ArrayList<>();
+            for (Executable initializer : initializers(type)) {
+                if (flow.isApplication(initializer.getDeclaringClass())) {
+                    entries.add(entry(initializer, instance, variables));
+                }
+            }
+            flow.analyze(entries);
+            for (Field field : fields(type)) {
+                values.put(field, export(flow, flow.heap().load(instance, FieldModel.slot(field)), field));
+            }
+        } catch (IOException | RuntimeException | LinkageError e) {
+            unread.add(type);
+        }
+        return values;
+    }
+
+    /** Returns the fields of a class and its superclasses that are not static. */
+    static List<Field> fields(Class<?> type) {
+        return hierarchy(type)
+                .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+                .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+                .toList();
+    }
+
+    /** Returns the methods with code of a class and its superclasses, in a stable order. */
+    static List<Method> methods(Class<?> type) {
+        return hierarchy(type)
+                .flatMap(owner -> Stream.of(owner.getDeclaredMethods()))
+                .filter(method ->
+                        !method.isSynthetic() && (method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0)
+                .sorted(Comparator.comparing(Method::toString))
+                .toList();
+    }
+
+    private static Stream<Class<?>> hierarchy(Class<?> type) {
+        return Stream.iterate(type, at -> at != null && !JdkModel.isJdk(at), Class::getSuperclass);
+    }
+
+    static boolean isInitializer(Method method) {
+        return method.isAnnotationPresent(Inject.class) || method.isAnnotationPresent(PostConstruct.class);
+    }
+
+    private static List<Executable> initializers(Class<?> type) {
+        List<Executable> all = new ArrayList<>();
+        InjectedConstructor.of(type).ifPresent(all::add);
+        methods(type).stream().filter(LocalFields::isInitializer).forEach(all::add);
+        return all;
+    }
+
+    /** Returns a call of the container, which injects all parameters. */
+    private Entry entry(Executable target, Value receiver, TypeVariables variables) {
+        List<Value> arguments = new ArrayList<>();
+        if (!Modifier.isStatic(target.getModifiers())) {
+            arguments.add(receiver);
+        }
+        for (Parameter parameter : target.getParameters()) {
+            String name = parameter.getName() + " of " + CallChain.simpleName(target.getDeclaringClass());
+            arguments.add(
+                    injected.of(parameter, variables.resolve(parameter.getParameterizedType()), name, this::product));
+        }
+        return Entry.of(target, arguments);
+    }
+
+    private @Nullable Value product(Class<?> owner, Member producer) {
+        DataFlow flow = flow();
+        if (!flow.isApplication(owner)) {
+            return null;
+        }
+        if (products.putIfAbsent(producer, Value.NONE) == null) {
+            Value value = Value.NONE;
+            if (producer instanceof Field field) {
+                value = Modifier.isStatic(field.getModifiers()) ? initial(field) : initial(owner, field);
+            } else if (producer instanceof Method method) {
+                try {
+                    Value receiver = Value.of(new HeapObject.Shared(owner, true));
+                    flow.analyze(List.of(entry(method, receiver, new TypeVariables(owner))));
+                    value = export(flow, flow.returned(), null);
+                } catch (IOException | RuntimeException | LinkageError e) {
+                    unread.add(owner);
+                }
+            }
+            products.put(producer, value);
+        }
+        return products.get(producer);
+    }
+
+    /** Converts a value of one analysis for use in others, which do not know its heap. */
+    private static Value export(DataFlow flow, Value value, @Nullable Field holder) {
+        Set<HeapObject> objects = new LinkedHashSet<>();
+        Value all = value;
+        for (HeapObject object : value.objects()) {
+            if (object instanceof HeapObject.Local local
+                    && (local.type() == null || !flow.isApplication(local.type()))) {
+                if (holder != null) {
+                    objects.add(new HeapObject.Held(holder));
+                }
+                // A collection of injected beans or of lambdas stands for its elements.
+                all = all.or(flow.heap().load(Value.of(local), Heap.ELEMENTS));
+            } else if (object instanceof HeapObject.Lambda lambda) {
+                for (int i = 0; i < lambda.captures(); i++) {
+                    all = all.dependingOn(flow.heap().load(Value.of(lambda), "capture " + i));
+                }
+            }
+        }
+        for (HeapObject object : all.objects()) {
+            if (!(object instanceof HeapObject.Local local)) {
+                objects.add(object);
+            } else if (local.type() != null && flow.isApplication(local.type())) {
+                objects.add(new HeapObject.Shared(local.type(), false));
+            }
+        }
+        // Math.pow and threads are too often harmless to be reported at a distance.
+        return new Value(
+                objects,
+                flow.heap().deepSources(List.of(all)).sources().stream()
+                        .filter(source -> source.kind() != Kind.POWER && source.kind() != Kind.THREADS)
+                        .filter(source -> !flow.isOverwritten(source))
+                        .collect(Collectors.toCollection(LinkedHashSet::new)));
+    }
+}

@@ -1,0 +1,118 @@
+package io.muster.cdi.extension;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.Container;
+import io.muster.cdi.Warnings;
+import io.muster.cdi.Write;
+import io.smallrye.config.inject.ConfigExtension;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LocalValueCheckTest {
+    private static final Map<String, String> RELEASES = Map.of("muster.release", "auto");
+
+    @Test
+    void aWriteThatDependsOnItsNodeDeploysWithAWarning() {
+        List<String> found = deploy(Map.of(), LocalValueBeans.Diverging.class);
+        assertEquals(divergingWrites(), places(found, "MUSTER-1128 "), () -> String.join("\n", found));
+        assertHas(found, "uses the @ConfigProperty Settings.bonus in Diverging.property -> Settings.bonus, which");
+        assertHas(
+                found,
+                "uses Clock.systemUTC() through Diverging.clock in Diverging.clock, which can differ between"
+                        + " replicas and affects the state field Diverging.text. Inject a @Deterministic Clock");
+        assertHas(found, "uses the unreplicated field Sequence.last in Diverging.counter -> Sequence.next");
+    }
+
+    @Test
+    void underReleasesItIsRefusedUnlessTheKeyLowersErrors() {
+        List<String> refused = refusal(RELEASES, LocalValueBeans.Diverging.class);
+        assertEquals(divergingWrites(), places(refused, "MUSTER-1128 "));
+        List<String> warned = deploy(
+                Map.of("muster.release", "auto", "muster.checks.determinism", "warn"), LocalValueBeans.Diverging.class);
+        assertEquals(divergingWrites(), places(warned, "MUSTER-1128 "));
+    }
+
+    @Test
+    void constantsReviewedValuesLogLinesAndCachesAreAccepted() {
+        assertEquals(List.of(), deploy(RELEASES, LocalValueBeans.Harmless.class));
+    }
+
+    @Test
+    void dataOutsideTheStateAndAFirstValueFromTheClockAreReported() {
+        List<String> found = deploy(Map.of(), LocalValueBeans.Forgetful.class);
+        assertEquals(2, found.size(), found::toString);
+        assertHas(found, "MUSTER-1128 Forgetful.since: is state and gets its first value from Instant.now()");
+        assertHas(found, "MUSTER-1129 Forgetful.size(): returns data from the unreplicated field Store.items");
+    }
+
+    @Test
+    void aPropertyFromTheConstructorIsAnErrorAsOneInAFieldIs() {
+        assertHas(
+                refusal(Map.of(), LocalValueBeans.Limited.class),
+                "MUSTER-1121 Limited.use(): uses the @ConfigProperty limit of Limited through Limited.limit");
+    }
+
+    @Test
+    void aRefusedDeploymentAlsoReportsTheseProblems() {
+        List<String> refused = refusal(RELEASES, LocalValueBeans.Dated.class, LocalValueBeans.Dice.class);
+        assertHas(refused, "MUSTER-1121 Dice.roll()");
+        assertHas(refused, "MUSTER-1128 Dated.fromNow()");
+    }
+
+    @Test
+    void aCalendarIsReportedUnlessItsTimeIsSet() {
+        assertEquals(List.of("Dated.fromNow"), places(deploy(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1128 "));
+    }
+
+    @Test
+    void aChangeOfAnArgumentIsReportedUnlessTheWriteReturnsAValue() {
+        assertEquals(
+                List.of("Numbering.persist"),
+                places(deploy(RELEASES, LocalValueBeans.Numbering.class), "MUSTER-1131 "));
+    }
+
+    private static List<String> divergingWrites() {
+        return Stream.of(LocalValueBeans.Diverging.class.getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Write.class))
+                .map(method -> "Diverging." + method.getName())
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> places(List<String> found, String code) {
+        return found.stream()
+                .map(line -> line.substring(0, line.indexOf('(')).replace(code, ""))
+                .sorted()
+                .toList();
+    }
+
+    private static void assertHas(List<String> found, String text) {
+        assertTrue(found.stream().anyMatch(line -> line.contains(text)), () -> String.join("\n", found));
+    }
+
+    private static List<String> refusal(Map<String, String> properties, Class<?>... beans) {
+        return assertThrows(RuntimeException.class, () -> deploy(properties, beans))
+                .toString()
+                .lines()
+                .filter(line -> line.startsWith("  MUSTER-"))
+                .map(String::strip)
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> deploy(Map<String, String> properties, Class<?>... beans) {
+        Class<?>[] classes = Stream.concat(LocalValueBeans.HELPERS.stream(), Stream.of(beans))
+                .toArray(Class<?>[]::new);
+        try (Warnings warnings = new Warnings()) {
+            Container.with(properties, weld -> weld.addExtension(new ConfigExtension()), classes)
+                    .close();
+            return Stream.concat(warnings.with("MUSTER-11").stream(), warnings.with("MUSTER-14").stream())
+                    .toList();
+        }
+    }
+}
