@@ -116,6 +116,7 @@ sealed interface MachineState {
     record ByFields(LiveState state, ObjectState fields, Object machine) implements MachineState {
         @Override
         public long digest() {
+            state.inspect();
             try {
                 return fields.digest(machine);
             } catch (NotEncodableException e) {

@@ -13,7 +13,7 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
         int count = Array.getLength(value);
         out.array(count);
         for (int i = 0; i < count; i++) {
-            inner.put(out, Array.get(value, i));
+            out.value(inner, Array.get(value, i), null);
         }
         out.end();
     }
@@ -29,7 +29,7 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
                 System.arraycopy(array, 0, larger, 0, capacity);
                 array = larger;
             }
-            Array.set(array, i, inner.take(in));
+            Array.set(array, i, in.value(inner, null));
         }
         in.end();
         return array;

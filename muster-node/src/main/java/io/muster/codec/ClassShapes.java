@@ -30,7 +30,7 @@ final class ClassShapes {
 
     Shape<?> ofRecord(Resolved type, Place place) {
         Class<?> raw = type.raw();
-        RecordShape shape = new RecordShape(raw);
+        RecordShape shape = new RecordShape(raw, builder.subclasses());
         builder.share(type, shape);
         List<Members.Member> members = new ArrayList<>();
         RecordComponent[] components = raw.getRecordComponents();
@@ -111,7 +111,8 @@ final class ClassShapes {
                         field.getGenericType(),
                         each.owner(),
                         each.place(place).path());
-                members.add(new Members.Member(Names.of(field.getName(), field), Access.getter(field), null, inner)
+                members.add(new Members.Member(
+                                Names.of(field.getName(), field), Access.getter(field), Access.setter(field), inner)
                         .sensitiveIf(match != null && match.isSensitive(field)));
             }
             if (match == null) {
@@ -137,11 +138,11 @@ final class ClassShapes {
 
     Shape<?> ofObject(Resolved type, Place place) {
         if (needsArguments(type, place)) {
-            RecordShape shape = new RecordShape(type.raw());
+            RecordShape shape = new RecordShape(type.raw(), builder.subclasses());
             builder.share(type, shape);
             return construct(type, place, shape);
         }
-        ObjectShape shape = new ObjectShape(type.raw());
+        ObjectShape shape = new ObjectShape(type.raw(), builder.subclasses());
         builder.share(type, shape);
         return fill(type, place, shape);
     }
@@ -235,8 +236,8 @@ final class ClassShapes {
             variants.put(
                     parent.raw(),
                     needsArguments(parent, place)
-                            ? construct(parent, place, new RecordShape(parent.raw()))
-                            : fill(parent, place, new ObjectShape(parent.raw())));
+                            ? construct(parent, place, new RecordShape(parent.raw(), builder.subclasses()))
+                            : fill(parent, place, new ObjectShape(parent.raw(), builder.subclasses())));
         }
         for (Class<?> permitted : parent.raw().getPermittedSubclasses()) {
             if (variants.containsKey(permitted)) {

@@ -47,9 +47,9 @@ public final class Codecs {
         }
     }
 
-    private Codecs(Map<Class<?>, Shape<Object>> foreign) {
+    private Codecs(Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
         this.foreign.putAll(foreign);
-        json = null;
+        this.json = json;
     }
 
     /**
@@ -99,6 +99,15 @@ public final class Codecs {
         Shape<Object> shape = builder.shape(type, null, where);
         keep(builder, problems);
         return shape;
+    }
+
+    /** Returns an instance for the same types that shares nothing mutable with this one. */
+    Codecs detached() {
+        return detached(foreign, json != null);
+    }
+
+    static Codecs detached(Map<Class<?>, Shape<Object>> foreign, boolean allTypes) {
+        return new Codecs(foreign, allTypes ? new JsonTypes() : null);
     }
 
     ShapeBuilder builder() {
@@ -184,7 +193,7 @@ public final class Codecs {
     public Codecs original() {
         Codecs made = original;
         if (made == null) {
-            made = new Codecs(foreign);
+            made = new Codecs(foreign, null);
             original = made;
         }
         return made;

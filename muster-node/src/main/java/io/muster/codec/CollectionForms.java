@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *  form        simple name of a class of the JDK, with "-reversed" or "-caseless" for these two orders
  * </pre>
  *
- * <p>Collections of other classes and immutable collections have no form either. Other comparators cannot be encoded;
- * they are restored only if a constructor creates them.
+ * <p>Every release reads these forms, so none can be added; {@link ContainerForms} has the others. Other comparators
+ * cannot be encoded; they are restored only if a constructor creates them.
  */
 final class CollectionForms {
     private static final Map<String, Containers.Kind<Collection<Object>>> COLLECTIONS = new HashMap<>();
@@ -190,38 +190,59 @@ final class CollectionForms {
      * Reads a stored class name and returns an empty collection of that class. Returns null if no name is stored or the
      * class does not match the declared type.
      */
-    @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Collection<Object> collection(Unpacker in, Class<?> declared, Shape<Object> elements) {
         if (!in.exact() || !in.skips(ONE_PAIR)) {
             return null;
         }
-        String form = in.string();
-        Collection<Object> empty;
-        if (form.equals("EnumSet")) {
-            empty = elements instanceof EnumShape constants ? EnumSet.noneOf(constants.type()) : null;
-        } else {
-            empty = make(in, form, COLLECTIONS);
-        }
+        Collection<Object> empty = collection(in, in.string(), elements);
         return declared.isInstance(empty) ? empty : null;
+    }
+
+    /** Returns an empty collection of a form, or null if the form does not fit the elements. */
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    static @Nullable Collection<Object> collection(Unpacker in, String form, Shape<Object> elements) {
+        if (form.equals("EnumSet")) {
+            return elements instanceof EnumShape constants ? EnumSet.noneOf(constants.type()) : null;
+        }
+        return make(in, form, COLLECTIONS);
     }
 
     /**
      * Reads the name of a map's concrete class, which may precede its entries, and returns an empty map of that class.
      * Returns null if there is no name or the class is not assignable to {@code declared}.
      */
-    @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Map<Object, Object> map(Unpacker in, Class<?> declared, Shape<Object> keys) {
         if (!in.exact() || !in.skips(TWO_ELEMENTS)) {
             return null;
         }
-        String form = in.string();
-        Map<Object, Object> empty;
-        if (form.equals("EnumMap")) {
-            empty = keys instanceof EnumShape constants ? new EnumMap(constants.type()) : null;
-        } else {
-            empty = make(in, form, MAPS);
-        }
+        Map<Object, Object> empty = map(in, in.string(), keys);
         return declared.isInstance(empty) ? empty : null;
+    }
+
+    /** Returns an empty map of a form, or null if the form does not fit the keys. */
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    static @Nullable Map<Object, Object> map(Unpacker in, String form, Shape<Object> keys) {
+        if (form.equals("EnumMap")) {
+            return keys instanceof EnumShape constants ? new EnumMap(constants.type()) : null;
+        }
+        return make(in, form, MAPS);
+    }
+
+    /** Returns the form of a collection or map, or null if no form describes its class and comparator. */
+    static @Nullable String name(Object container) {
+        if (container instanceof EnumSet<?>) {
+            return "EnumSet";
+        }
+        Class<?> type = container.getClass();
+        Order order = Order.of(container);
+        boolean known =
+                type == EnumMap.class || Containers.COLLECTIONS.containsKey(type) || Containers.MAPS.containsKey(type);
+        return known && order != Order.OWN ? type.getSimpleName() + order.suffix : null;
+    }
+
+    /** Returns a text that is equal for containers whose comparators are of the same kind. */
+    static String orderOf(Object container) {
+        return Order.of(container).suffix;
     }
 
     @SuppressWarnings("unchecked") // the encoded collection used this comparator for the same elements

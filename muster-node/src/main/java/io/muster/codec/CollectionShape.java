@@ -3,7 +3,6 @@ package io.muster.codec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.array(count);
-        if (out.canWait(count) && inner.immutable(new HashSet<>())) {
+        if (out.canWait(count) && inner.isPlain()) {
             Collection<Object> held = Arrays.asList(value.toArray());
             out.later(rest -> write(rest, held, count));
         } else {
@@ -62,7 +61,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
                 throw Containers.nullInside();
             }
             elements.begin(out);
-            inner.put(out, element);
+            out.value(inner, element, null);
         }
         return count;
     }
@@ -70,7 +69,11 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     @Override
     public Collection<Object> read(Unpacker in) {
         Collection<Object> asked = CollectionForms.collection(in, declared, inner);
-        return fill(in, asked == null ? kind.make().apply(null) : asked);
+        return fill(
+                in,
+                Restorer.wantsContent(in)
+                        ? new ArrayList<>()
+                        : asked == null ? kind.make().apply(null) : asked);
     }
 
     @Override
@@ -83,18 +86,21 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         if (asked != null) {
             return fill(in, asked);
         }
+        if (initial instanceof Collection<?> view && ContainerForms.isView(view)) {
+            // Its map is restored as another field.
+            in.skip();
+            return (Collection<Object>) view;
+        }
         if (initial instanceof Collection<?> there && Containers.tryClear(there, there::clear)) {
             return fill(in, (Collection<Object>) there);
         }
         return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
-    /**
-     * Does nothing and returns true, meaning that {@code kept}, the collection in a final field, is restored. Decoding
-     * has already refilled it if it is modifiable, and an unmodifiable one needs no restoring.
-     */
+    /** Returns true even if {@code kept} is unmodifiable, because it is then a constant or a view of another field. */
     @Override
     public boolean move(Collection<Object> value, Collection<Object> kept) {
+        ContainerForms.replaceContent(kept, value, 0);
         return true;
     }
 
@@ -103,7 +109,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         int count = in.array();
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
-            Object element = inner.take(in);
+            Object element = in.value(inner, null);
             target.add(element);
             if (read != null) {
                 read.add(element);

@@ -223,6 +223,10 @@ final class Containers {
         return NO_ORDER.get(container.getClass());
     }
 
+    static boolean isModifiable(Object container) {
+        return MODIFIABLE.get(container.getClass());
+    }
+
     /** Clears a container, and returns false if it is unmodifiable. */
     static boolean tryClear(Object container, Runnable clear) {
         if (!MODIFIABLE.get(container.getClass())) {

@@ -66,6 +66,11 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
     }
 
     @Override
+    public boolean isPlain() {
+        return true;
+    }
+
+    @Override
     public boolean immutable(Set<Shape<?>> seen) {
         return true;
     }

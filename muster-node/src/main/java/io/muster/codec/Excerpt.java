@@ -104,8 +104,8 @@ public final class Excerpt {
     private @Nullable Object present(@Nullable Shape<?> shape, Object value) {
         return switch (shape) {
             case null -> untyped(value);
-            case RecordShape record -> members(record.members(), value);
-            case ObjectShape object -> members(object.members(), value);
+            case RecordShape record -> members(Subclasses.shownMembers(record, value), value);
+            case ObjectShape object -> members(Subclasses.shownMembers(object, value), value);
             case SumShape sum -> variant(sum, value);
             case OptionalShape<?> optional ->
                 tree(

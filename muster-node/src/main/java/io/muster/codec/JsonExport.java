@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -134,7 +133,7 @@ public final class JsonExport {
         }
 
         private static boolean canWait(int size, Shape<?> element) {
-            return size >= Frozen.ELEMENTS_MIN && element.immutable(new HashSet<>());
+            return size >= Frozen.ELEMENTS_MIN && element.isPlain();
         }
 
         private void defer(int size, int depth, Content content) throws IOException {

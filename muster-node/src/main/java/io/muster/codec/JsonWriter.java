@@ -76,7 +76,7 @@ class JsonWriter {
             tree(REPEATED);
             return;
         }
-        Members members = shape instanceof ObjectShape object ? object.members() : ((RecordShape) shape).members();
+        Members members = Subclasses.shownMembers(shape, value);
         out.write('{');
         if (type != null) {
             name(JsonView.TYPE);

@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +23,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  [str field id, ...], value, ...
+ *  ["@notes", str field id, ...], [[note, ...], ...], value, ...
  * </pre>
+ *
+ * <p>The second form has a list of {@link Note}s for each field, and is written only if there are any. A release that
+ * does not know notes takes them for a removed field, and restores the values without them.
  *
  * <p>Confined to the thread that modifies the object.
  */
 public final class LiveState {
     private static final int NONE = -1;
+    private static final String NOTES = "@notes";
 
     private final List<StateField> fields;
     private final Map<String, Integer> indexes = new HashMap<>();
     private final RemovedMembers removed;
+    private final Subclasses subclasses;
     private final Object instance;
     private final @Nullable Object[] initial;
     private final byte[] blank;
@@ -39,7 +47,8 @@ public final class LiveState {
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
-    LiveState(List<StateField> fields, Object instance, RemovedMembers removed) {
+    LiveState(List<StateField> fields, Object instance, RemovedMembers removed, Subclasses subclasses) {
+        this.subclasses = subclasses;
         this.fields = fields;
         this.removed = removed;
         this.instance = instance;
@@ -66,15 +75,96 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public void write(Packer out) {
+        write(out, StateSurvey.of(List.of(this)));
+    }
+
+    /**
+     * Writes states that may share objects. They must be written to one stream in the order in which they were
+     * surveyed, before any of them changes, and read with one {@link Unpacker}.
+     */
+    public interface Survey {
+        /** Writes one of the states like {@link LiveState#write(Packer)}. */
+        void write(LiveState state, Packer out);
+    }
+
+    /**
+     * Surveys the states of one snapshot.
+     *
+     * @throws NotEncodableException if a value cannot be encoded
+     */
+    public static Survey forSnapshot(List<LiveState> states) {
+        return StateSurvey.of(states);
+    }
+
+    /** Surveys the states that are saved to undo a write. Writing them refuses a subclass. */
+    public static Survey forRollback(List<LiveState> states) {
+        return StateSurvey.forRollback(states);
+    }
+
+    void write(Packer out, StateSurvey survey) {
+        List<NotedWriter> writers = IntStream.range(0, fields.size())
+                .mapToObj(i -> survey.writer(this, i))
+                .toList();
+        boolean noted = writers.stream().anyMatch(NotedWriter::hasNotes);
         // depth counts from each field, as it does for arguments and digests
-        out.tuple(fields.size());
+        out.tuple(fields.size() + (noted ? 1 : 0));
+        if (noted) {
+            out.string(NOTES);
+        }
         for (StateField field : fields) {
             out.string(field.storedId());
         }
         out.beExact();
-        for (int i = 0; i < initial.length; i++) {
-            fields.get(i).write(out, instance, initial[i]);
+        if (noted) {
+            out.tuple(fields.size());
+            for (int i = 0; i < fields.size(); i++) {
+                int field = i;
+                Note.write(out, writers.get(i).measure(trial -> write(trial, field)));
+            }
         }
+        for (int i = 0; i < fields.size(); i++) {
+            int field = i;
+            writers.get(i).write(out, to -> write(to, field));
+        }
+    }
+
+    void write(Packer out, int field) {
+        fields.get(field).write(out, instance, initial[field]);
+    }
+
+    /**
+     * Reports to {@link StateFindings} what a snapshot could not keep, if the current thread has asked for an
+     * inspection. It examines a bounded number of values.
+     */
+    public void inspect() {
+        if (StateFindings.inspects()) {
+            StateSurvey.inspect(this);
+        }
+    }
+
+    List<StateField> fields() {
+        return fields;
+    }
+
+    Subclasses subclasses() {
+        return subclasses;
+    }
+
+    @Nullable
+    Object value(int field) {
+        return fields.get(field).value(instance);
+    }
+
+    /** Returns the object that the constructor put into a field. */
+    @Nullable
+    Object initial(int field) {
+        return initial[field];
+    }
+
+    /** Returns whether the constructor put the initial object of a field into no other field. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    boolean hasOwnInitial(int field) {
+        return IntStream.range(0, initial.length).noneMatch(i -> i != field && initial[i] == initial[field]);
     }
 
     private static String name(String id) {
@@ -96,7 +186,11 @@ public final class LiveState {
     /** Skips what {@link #write} wrote for a class that no longer exists, and reports its values to {@link Losses}. */
     public static void skip(Unpacker in, String owner) {
         for (String id : ids(in)) {
-            Losses.skip(in, owner + "." + name(id));
+            if (id.equals(NOTES)) {
+                in.skip();
+            } else {
+                Losses.skip(in, owner + "." + name(id));
+            }
         }
     }
 
@@ -133,17 +227,37 @@ public final class LiveState {
         }
         lost.clear();
         in.beExact();
+        List<List<Note>> notes = notes(in, ids);
         int[] places = places(ids);
         checkComplete(in, ids, places);
+        Restorer restorer = Objects.requireNonNullElseGet(in.restorer(), Restorer::new);
+        in.restorer(restorer);
+        for (int i = 0; i < places.length; i++) {
+            restorer.expect(notes.get(i), places[i] == NONE ? null : initial[places[i]]);
+        }
         for (int i = 0; i < places.length; i++) {
             int place = places[i];
             if (place != NONE) {
-                fields.get(place).read(in, instance, initial[place]);
+                List<Note> ofField = notes.get(i);
+                restorer.begin(in, ofField, subclasses);
+                boolean noted = !ofField.isEmpty() && ofField.getFirst().position() == 0;
+                fields.get(place).read(in, instance, initial[place], noted);
+                restorer.begin(in, List.of(), subclasses);
                 absent.remove(fields.get(place).names().current());
             } else if (removed.skip(in, removedName(ids.get(i)))) {
                 lost.add(name(ids.get(i)));
             }
         }
+    }
+
+    /** Reads the notes of each stored field, and removes their id from {@code ids}. */
+    private static List<List<Note>> notes(Unpacker in, List<String> ids) {
+        if (ids.isEmpty() || !ids.getFirst().equals(NOTES)) {
+            return Collections.nCopies(ids.size(), List.of());
+        }
+        ids.removeFirst();
+        in.tuple(ids.size());
+        return ids.stream().map(id -> Note.read(in)).toList();
     }
 
     /** Returns the name of a stored field that the class lacks, qualified if the class has another of that name. */

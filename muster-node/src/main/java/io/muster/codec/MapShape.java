@@ -2,7 +2,7 @@ package io.muster.codec;
 
 import io.muster.LargeMap;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.map(count);
-        if (out.canWait(count) && key.immutable(new HashSet<>()) && inner.immutable(new HashSet<>())) {
+        if (out.canWait(count) && key.isPlain() && inner.isPlain()) {
             Map<Object, Object> held =
                     value instanceof LargeMap<Object, Object> large ? large.freeze() : Pairs.of(value);
             out.later(rest -> write(rest, held, count));
@@ -65,8 +65,8 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
                 throw Containers.nullInside();
             }
             elements.begin(out);
-            key.put(out, entryKey);
-            inner.put(out, entryValue);
+            out.value(key, entryKey, null);
+            out.value(inner, entryValue, null);
         }
         return count / 2;
     }
@@ -74,7 +74,11 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     @Override
     public Map<Object, Object> read(Unpacker in) {
         Map<Object, Object> asked = CollectionForms.map(in, declared, key);
-        return fill(in, asked == null ? kind.make().apply(null) : asked);
+        return fill(
+                in,
+                Restorer.wantsContent(in)
+                        ? new LinkedHashMap<>()
+                        : asked == null ? kind.make().apply(null) : asked);
     }
 
     @Override
@@ -93,12 +97,10 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         return fill(in, kind.make().apply(Containers.comparator(initial)));
     }
 
-    /**
-     * Does nothing and returns true, meaning that {@code kept}, the map in a final field, is restored. Decoding has
-     * already refilled it if it is modifiable, and an unmodifiable one needs no restoring.
-     */
+    /** Returns true even if {@code kept} is unmodifiable, because it is then a constant or a view of another field. */
     @Override
     public boolean move(Map<Object, Object> value, Map<Object, Object> kept) {
+        ContainerForms.replaceContent(kept, value, 0);
         return true;
     }
 
@@ -107,8 +109,8 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         int count = in.map();
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
-            Object entryKey = key.take(in);
-            target.put(entryKey, inner.take(in));
+            Object entryKey = in.value(key, null);
+            target.put(entryKey, in.value(inner, null));
             if (read != null) {
                 read.add(entryKey);
             }

@@ -120,7 +120,7 @@ final class Members {
             out.raw(member.packed().bytes());
             try {
                 Object there = initial == null ? null : member.getter().get(initial);
-                member.shape().put(out, member.getter().get(target), there);
+                out.value(member.shape(), member.getter().get(target), there);
             } catch (NotEncodableException e) {
                 throw e.within(owner + "." + member.name());
             }
@@ -160,6 +160,31 @@ final class Members {
             }
         }
         return Digests.mix(sum);
+    }
+
+    /** Returns whether the values of all members are {@linkplain Shape#isPlain() plain}. */
+    boolean arePlain() {
+        for (Member member : list) {
+            if (!member.shape().isPlain()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean arePlain(Set<Shape<?>> seen) {
+        return Stream.of(list).allMatch(member -> member.shape().isPlain(seen));
+    }
+
+    /** Assigns decoded values to the members that have setters, and returns {@code target}. */
+    Object set(Object target, @Nullable Object[] values) {
+        for (int i = 0; i < values.length; i++) {
+            Access.Setter setter = list[i].setter();
+            if (setter != null) {
+                setter.set(target, values[i]);
+            }
+        }
+        return target;
     }
 
     boolean immutable(Set<Shape<?>> seen) {
@@ -203,7 +228,7 @@ final class Members {
                 Member member = list[index];
                 seen[index] = true;
                 Object present = initial == null ? null : member.getter().get(initial);
-                values[index] = member.shape().refill(in, present);
+                values[index] = in.value(member.shape(), present);
             }
         }
         in.end();

@@ -1,24 +1,39 @@
 package io.muster.codec;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a plain class by field name. Decoding calls the no-argument constructor and then sets the fields. */
 final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
+    private final Subclasses subclasses;
     private Members members;
     private Access.Factory factory;
     /**
      * A newly constructed instance of the class, never modified. The encoder inspects it to learn which collections the
      * constructor will create during decoding. Null until first use; racing threads may each create one.
      */
-    private volatile @Nullable Object sample;
+    private volatile @Nullable Sample sample;
+
+    /**
+     * A newly constructed instance.
+     *
+     * @param shared the values of its fields that are also in another field, or in every instance
+     */
+    private record Sample(Object instance, List<Object> shared) {}
 
     /**
      * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
      * let the fields of a recursive type refer to this codec.
      */
-    ObjectShape(Class<?> type) {
+    ObjectShape(Class<?> type, Subclasses subclasses) {
+        this.subclasses = subclasses;
         this.type = type;
         members = new Members(type.getSimpleName(), List.of(), null);
         factory = arguments -> {
@@ -31,6 +46,10 @@ final class ObjectShape implements Shape<Object> {
         factory = constructor;
     }
 
+    Subclasses subclasses() {
+        return subclasses;
+    }
+
     Members members() {
         return members;
     }
@@ -39,10 +58,21 @@ final class ObjectShape implements Shape<Object> {
         return factory.make();
     }
 
-    private Object sample() {
-        Object known = sample;
+    private Sample sample() {
+        Sample known = sample;
         if (known == null) {
-            known = factory.make();
+            Object instance = factory.make();
+            Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+            List<Object> shared = new ArrayList<>();
+            for (Object each : List.of(instance, factory.make())) {
+                for (int i = 0; i < members.count(); i++) {
+                    Object value = members.member(i).getter().get(each);
+                    if ((value instanceof Collection || value instanceof Map) && !seen.add(value)) {
+                        shared.add(value);
+                    }
+                }
+            }
+            known = new Sample(instance, List.copyOf(shared));
             sample = known;
         }
         return known;
@@ -64,7 +94,12 @@ final class ObjectShape implements Shape<Object> {
     @Override
     public void write(Packer out, Object value) {
         checkClass(type, value);
-        members.write(out, value, out.exact() || needsSample(out, value) ? sample() : null);
+        Sample model = out.exact() || needsSample(out, value) ? sample() : null;
+        Tracker tracker = out.tracker();
+        if (model != null && tracker != null && !model.shared().isEmpty()) {
+            tracker.sharedInitials(model.shared());
+        }
+        members.write(out, value, model == null ? null : model.instance());
     }
 
     /**
@@ -98,13 +133,7 @@ final class ObjectShape implements Shape<Object> {
 
     /** Assigns the decoded {@code values} to the fields of the new instance {@code made}, and returns that instance. */
     Object set(Object made, @Nullable Object[] values) {
-        for (int i = 0; i < values.length; i++) {
-            Access.Setter setter = members.member(i).setter();
-            if (setter != null) {
-                setter.set(made, values[i]);
-            }
-        }
-        return made;
+        return members.set(made, values);
     }
 
     @Override

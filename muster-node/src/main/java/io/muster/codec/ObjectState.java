@@ -23,9 +23,11 @@ public final class ObjectState {
     private final Class<?> type;
     private final List<StateField> fields;
     private final List<CodecProblem> problems;
+    private final Subclasses subclasses;
 
-    private ObjectState(Class<?> type, List<StateField> fields, List<CodecProblem> problems) {
+    private ObjectState(Class<?> type, List<StateField> fields, List<CodecProblem> problems, Codecs codecs) {
         this.type = type;
+        this.subclasses = new Subclasses(codecs::detached, type.getClassLoader());
         this.fields = List.copyOf(fields);
         this.problems = List.copyOf(problems);
     }
@@ -78,7 +80,7 @@ public final class ObjectState {
         Names.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);
         codecs.keep(check, problems);
         fields.sort(Comparator.comparing(StateField::storedId));
-        return new ObjectState(type, fields, problems);
+        return new ObjectState(type, fields, problems, codecs);
     }
 
     /** Returns the state fields that can be encoded, sorted by the ids under which they appear in snapshots. */
@@ -130,7 +132,7 @@ public final class ObjectState {
      */
     public LiveState of(Object instance) {
         check(instance);
-        return new LiveState(fields, instance, new RemovedMembers(type));
+        return new LiveState(fields, instance, new RemovedMembers(type), subclasses);
     }
 
     private void check(Object instance) {

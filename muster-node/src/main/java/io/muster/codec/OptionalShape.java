@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -54,12 +55,12 @@ record OptionalShape<T>(Shape<Object> inner, Function<T, @Nullable Object> unwra
 
     @Override
     public void write(Packer out, T value) {
-        inner.put(out, unwrap.apply(value));
+        out.value(inner, unwrap.apply(value), null);
     }
 
     @Override
     public T read(Unpacker in) {
-        return in.nil() ? empty : wrap.apply(inner.read(in));
+        return in.nil() ? empty : wrap.apply(Objects.requireNonNull(in.value(inner, null)));
     }
 
     @Override
@@ -75,6 +76,16 @@ record OptionalShape<T>(Shape<Object> inner, Function<T, @Nullable Object> unwra
     @Override
     public T missing() {
         return empty;
+    }
+
+    @Override
+    public boolean isPlain() {
+        return inner.isPlain();
+    }
+
+    @Override
+    public boolean isPlain(Set<Shape<?>> seen) {
+        return inner.isPlain(seen);
     }
 
     @Override

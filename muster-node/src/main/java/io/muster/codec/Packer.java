@@ -55,6 +55,10 @@ public final class Packer {
     private SortOrders.Policy sortOrders = SortOrders.Policy.IGNORE;
 
     private boolean sorted;
+    private @Nullable Tracker tracker;
+
+    /** The number of bytes that have left the buffer. */
+    private long drained;
 
     /** Creates an empty packer. */
     public Packer() {
@@ -88,6 +92,15 @@ public final class Packer {
         this.frozen = frozen;
     }
 
+    /** Creates a packer for a trial run over a state field. */
+    Packer(Tracker tracker) {
+        buffer = new byte[1024];
+        sink = OutputStream.nullOutputStream();
+        frozen = null;
+        exact = true;
+        this.tracker = tracker;
+    }
+
     private static VarHandle view(Class<?> arrayOf) {
         return MethodHandles.byteArrayViewVarHandle(arrayOf, ByteOrder.BIG_ENDIAN);
     }
@@ -108,6 +121,30 @@ public final class Packer {
      */
     public void beExact() {
         exact = true;
+    }
+
+    /** Sets or removes the tracker of the state field that is being written. */
+    void track(@Nullable Tracker next) {
+        tracker = next;
+    }
+
+    @Nullable
+    Tracker tracker() {
+        return tracker;
+    }
+
+    /** Returns the number of bytes written so far, without the deferred ones. */
+    long position() {
+        return drained + size;
+    }
+
+    /** Writes a field or an element like {@link Shape#put(Packer, Object, Object)}, through the tracker if any. */
+    void value(Shape<Object> shape, @Nullable Object value, @Nullable Object initial) {
+        if (tracker == null || value == null) {
+            shape.put(this, value, initial);
+        } else {
+            tracker.put(this, shape, value, initial);
+        }
     }
 
     void sortOrders(SortOrders.Policy policy) {
@@ -162,7 +199,7 @@ public final class Packer {
      * #later}. This is the case for a large collection while a state is being captured for a snapshot.
      */
     boolean canWait(int elements) {
-        return frozen != null && elements >= Frozen.ELEMENTS_MIN;
+        return frozen != null && elements >= Frozen.ELEMENTS_MIN && (tracker == null || !tracker.needsPositions());
     }
 
     /**
@@ -250,7 +287,7 @@ public final class Packer {
     /** Writes a string as UTF-8. Rejects a lone surrogate, which would not decode to the same string. */
     public void string(String value) {
         int chars = value.length();
-        int bytes = utf8Length(value);
+        int bytes = Utf8.length(value);
         if (bytes <= 31) {
             put(0xa0 | bytes);
         } else if (bytes <= 0xff) {
@@ -267,59 +304,8 @@ public final class Packer {
             }
             size += bytes;
         } else {
-            utf8(value);
+            size = Utf8.encode(value, buffer, size);
         }
-    }
-
-    private void utf8(String value) {
-        int at = size;
-        for (int i = 0; i < value.length(); i++) {
-            int c = value.charAt(i);
-            if (c < 0x80) {
-                buffer[at++] = (byte) c;
-                continue;
-            }
-            if (c < 0x800) {
-                buffer[at++] = (byte) (0xc0 | (c >> 6));
-            } else {
-                if (Character.isHighSurrogate((char) c)) {
-                    c = Character.toCodePoint((char) c, value.charAt(++i));
-                    buffer[at++] = (byte) (0xf0 | (c >> 18));
-                    buffer[at++] = (byte) (0x80 | ((c >> 12) & 0x3f));
-                } else {
-                    buffer[at++] = (byte) (0xe0 | (c >> 12));
-                }
-                buffer[at++] = (byte) (0x80 | ((c >> 6) & 0x3f));
-            }
-            buffer[at++] = (byte) (0x80 | (c & 0x3f));
-        }
-        size = at;
-    }
-
-    private static int utf8Length(String value) {
-        int chars = value.length();
-        long bytes = chars;
-        for (int i = 0; i < chars; i++) {
-            char c = value.charAt(i);
-            if (c < 0x80) {
-                continue;
-            }
-            if (c < 0x800) {
-                bytes++;
-            } else if (!Character.isSurrogate(c)) {
-                bytes += 2;
-            } else if (Character.isHighSurrogate(c) && i + 1 < chars && Character.isLowSurrogate(value.charAt(i + 1))) {
-                bytes += 2;
-                i++;
-            } else {
-                throw new NotEncodableException(
-                        "", "a string with a lone surrogate at index " + i, "Send only well-formed strings");
-            }
-        }
-        if (bytes > BYTES_MAX) {
-            throw tooLong();
-        }
-        return (int) bytes;
     }
 
     /** Writes a byte array as a MessagePack binary value. */
@@ -397,7 +383,7 @@ public final class Packer {
                 "Values are trees: refer to other objects by key, or flatten the structure");
     }
 
-    private static NotEncodableException tooLong() {
+    static NotEncodableException tooLong() {
         return new NotEncodableException(
                 "",
                 "longer than " + BYTES_MAX + " bytes when encoded",
@@ -467,6 +453,7 @@ public final class Packer {
         } catch (IOException e) {
             throw new StreamFailedException(e);
         }
+        drained += size;
         size = 0;
     }
 }

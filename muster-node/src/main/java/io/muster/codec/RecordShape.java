@@ -1,7 +1,9 @@
 package io.muster.codec;
 
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,19 @@ import org.jspecify.annotations.Nullable;
  * its validation applies.
  */
 final class RecordShape implements Shape<Object> {
+    private static final ClassValue<Boolean> IDENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("equals", Object.class).getDeclaringClass() == Object.class;
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    };
+
     private final Class<?> type;
+    private final Subclasses subclasses;
     private final String name;
     private final RemovedMembers removed;
     private final BitSet added = new BitSet();
@@ -19,11 +33,15 @@ final class RecordShape implements Shape<Object> {
     private Members members;
     private Access.Factory factory;
 
+    // The cached result of isPlain(), or null. Racing threads may compute it twice.
+    private volatile @Nullable Boolean plain;
+
     /**
      * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
      * let the fields of a recursive type refer to this codec.
      */
-    RecordShape(Class<?> type) {
+    RecordShape(Class<?> type, Subclasses subclasses) {
+        this.subclasses = subclasses;
         this.type = type;
         name = type.getSimpleName();
         removed = new RemovedMembers(type);
@@ -45,6 +63,10 @@ final class RecordShape implements Shape<Object> {
     /** Records that the encoded class has a non-final field, so that its instances are not treated as immutable. */
     void beMutable() {
         mutable = true;
+    }
+
+    Subclasses subclasses() {
+        return subclasses;
     }
 
     Members members() {
@@ -72,9 +94,18 @@ final class RecordShape implements Shape<Object> {
     public Object read(Unpacker in) {
         long position = in.position();
         @Nullable Object[] values = members.read(in, null);
+        Restorer restorer = in.restorer();
         try {
-            return factory.make(values);
+            Object made = factory.make(values);
+            // A constructor may copy an argument, but the field may since have been given another object.
+            return restorer != null && (mutable || restorer.hasNotes()) ? members.set(made, values) : made;
         } catch (RuntimeException e) {
+            // A write may have brought the object into a state in which it cannot be constructed.
+            Access.Factory blank =
+                    restorer != null && !type.isRecord() ? BlankInstances.withoutConstructor(type) : null;
+            if (blank != null) {
+                return members.set(blank.make(), values);
+            }
             // The exception may quote a sensitive value.
             boolean open = SensitiveMembers.of(this).isEmpty();
             throw new MalformedValueException(
@@ -89,6 +120,27 @@ final class RecordShape implements Shape<Object> {
     public long digest(Object value, int depth) {
         checkClass(value);
         return members.digest(value, depth);
+    }
+
+    @Override
+    public boolean isPlain() {
+        Boolean known = plain;
+        if (known == null) {
+            known = isPlain(new HashSet<>());
+            plain = known;
+        }
+        return known;
+    }
+
+    @Override
+    public boolean isPlain(Set<Shape<?>> seen) {
+        boolean closed = type.isRecord() || (Modifier.isFinal(type.getModifiers()) && !hasIdentity(type));
+        return !mutable && closed && (!seen.add(this) || members.arePlain(seen));
+    }
+
+    /** Returns whether each instance of a class is equal only to itself. */
+    static boolean hasIdentity(Class<?> type) {
+        return IDENTITY.get(type);
     }
 
     @Override

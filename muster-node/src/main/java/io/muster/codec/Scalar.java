@@ -63,6 +63,11 @@ record Scalar<T>(
     }
 
     @Override
+    public boolean isPlain() {
+        return constant;
+    }
+
+    @Override
     public boolean immutable(Set<Shape<?>> seen) {
         return constant;
     }

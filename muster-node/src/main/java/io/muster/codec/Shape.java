@@ -58,6 +58,19 @@ interface Shape<T> {
         return false;
     }
 
+    /**
+     * Returns whether the values are <em>plain</em>: deeply immutable, compared by content and never of a subclass.
+     * Code cannot tell such a value from its copy, except with {@code ==}.
+     */
+    default boolean isPlain() {
+        return false;
+    }
+
+    /** Computes {@link #isPlain}. {@code seen} holds the shapes already visited, which may be recursive. */
+    default boolean isPlain(Set<Shape<?>> seen) {
+        return isPlain();
+    }
+
     /** Returns the value that a field of this type gets if the encoded data lacks the field. */
     default @Nullable T missing() {
         return null;

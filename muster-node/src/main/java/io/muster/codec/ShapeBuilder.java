@@ -49,6 +49,7 @@ final class ShapeBuilder {
      */
     private final Map<Resolved, Shape<?>> fresh = new HashMap<>();
 
+    private final Subclasses subclasses;
     private final ClassShapes classes = new ClassShapes(this);
     private final List<CodecProblem> problems = new ArrayList<>();
 
@@ -62,6 +63,13 @@ final class ShapeBuilder {
         this.json = json;
         this.known = known;
         this.foreign = foreign;
+        boolean allTypes = json != null;
+        this.subclasses = new Subclasses(() -> Codecs.detached(foreign, allTypes), null);
+    }
+
+    /** Returns the subclasses by which the shapes of this builder show their values. */
+    Subclasses subclasses() {
+        return subclasses;
     }
 
     /**
@@ -254,7 +262,7 @@ final class ShapeBuilder {
     /** Returns the shape of a map entry, which is that of a record with the components key and value. */
     @SuppressWarnings("NullAway") // an entry may hold null
     private Shape<?> entry(Resolved type, Place place) {
-        RecordShape shape = new RecordShape(type.raw());
+        RecordShape shape = new RecordShape(type.raw(), subclasses);
         boolean immutable = type.raw() == AbstractMap.SimpleImmutableEntry.class;
         shape.complete(
                 List.of(

@@ -38,6 +38,10 @@ public final class StateField {
         return storedId;
     }
 
+    boolean isFinal() {
+        return Modifier.isFinal(field.getModifiers());
+    }
+
     boolean sensitive() {
         return field.isAnnotationPresent(Sensitive.class);
     }
@@ -74,15 +78,18 @@ public final class StateField {
      * object that the constructor created, instead of replacing that object.
      *
      * @param initial the value that the constructor gave the field
+     * @param noted whether the value has a {@link Note}, which has decided whether that object is kept
      */
-    void read(Unpacker in, Object instance, @Nullable Object initial) {
+    void read(Unpacker in, Object instance, @Nullable Object initial, boolean noted) {
         Object value = codec.refill(in, initial);
-        boolean moved = Modifier.isFinal(field.getModifiers())
+        boolean moved = isFinal()
+                && !noted
                 && value != null
                 && initial != null
                 && (value == initial || codec.move(value, initial));
-        if (!moved) {
-            Access.setter(field).set(instance, value);
+        Object restored = moved ? initial : value;
+        if (!isFinal() || restored != getter.get(instance)) {
+            Access.setter(field).set(instance, restored);
         }
     }
 

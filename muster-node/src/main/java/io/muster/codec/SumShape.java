@@ -1,9 +1,11 @@
 package io.muster.codec;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a sealed type as {@code [simple name of the permitted class, body]}. The names are fixed at deployment. */
 final class SumShape implements Shape<Object> {
@@ -12,6 +14,9 @@ final class SumShape implements Shape<Object> {
     private final Map<Class<?>, Variant> byClass = new HashMap<>();
     private final Map<String, Variant> byName = new HashMap<>();
     private final Map<Class<?>, Shape<Object>> shapes = new LinkedHashMap<>();
+
+    // The cached result of isPlain(), or null. Racing threads may compute it twice.
+    private volatile @Nullable Boolean plain;
 
     /** A permitted subclass of the sealed type, with its encoded name and the digest of that name. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -90,6 +95,21 @@ final class SumShape implements Shape<Object> {
     public long digest(Object value, int depth) {
         Variant variant = variantOf(value);
         return Digests.then(variant.digest(), variant.shape().digest(value, Digests.below(depth)));
+    }
+
+    @Override
+    public boolean isPlain() {
+        Boolean known = plain;
+        if (known == null) {
+            known = isPlain(new HashSet<>());
+            plain = known;
+        }
+        return known;
+    }
+
+    @Override
+    public boolean isPlain(Set<Shape<?>> seen) {
+        return !seen.add(this) || shapes.values().stream().allMatch(shape -> shape.isPlain(seen));
     }
 
     @Override

@@ -126,10 +126,11 @@ public final class TypeCodec<T> {
      * Encodes the value of a field. {@code initial} is the value that the constructor gives the field; if it is a
      * collection, the decoder refills it instead of creating one.
      */
+    @SuppressWarnings("unchecked") // the value has the type of the shape
     void write(Packer out, @Nullable T value, @Nullable Object initial) {
         out.at(where);
         try {
-            shape.put(out, value, initial);
+            out.value((Shape<Object>) shape, value, initial);
         } catch (RuntimeException e) {
             throw NotEncodableException.of(where, e);
         }
@@ -152,10 +153,11 @@ public final class TypeCodec<T> {
      * Decodes the next value. If {@code initial}, the target field's initial value, is a modifiable collection, fills
      * that collection instead of creating a new one.
      */
+    @SuppressWarnings("unchecked") // the value was decoded by the shape
     @Nullable
     T refill(Unpacker in, @Nullable Object initial) {
         try {
-            return shape.refill(in, initial);
+            return (T) in.value((Shape<Object>) shape, initial);
         } catch (RuntimeException e) {
             throw MalformedValueException.of(where, in, e);
         }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -43,6 +41,7 @@ public final class Unpacker {
     private boolean exact;
     private boolean watchesOrder;
     private boolean reordered;
+    private @Nullable Restorer restorer;
 
     /** Creates an unpacker that reads a whole array without copying it. */
     public Unpacker(byte[] bytes) {
@@ -116,6 +115,25 @@ public final class Unpacker {
 
     boolean exact() {
         return exact;
+    }
+
+    /** Returns the restorer of the state that is being read, or null if this unpacker has read no state. */
+    @Nullable
+    Restorer restorer() {
+        return restorer;
+    }
+
+    void restorer(Restorer ofState) {
+        restorer = ofState;
+    }
+
+    /** Reads a field or an element like {@link Shape#refill}, through the restorer if any. */
+    @Nullable
+    Object value(Shape<Object> shape, @Nullable Object initial) {
+        if (restorer != null && restorer.hasNotes()) {
+            return restorer.read(this, shape, initial);
+        }
+        return initial == null ? shape.take(this) : shape.refill(this, initial);
     }
 
     /** Returns whether no byte is left. */
@@ -243,7 +261,7 @@ public final class Unpacker {
         at += length;
         for (int i = from; i < at; i++) {
             if (bytes[i] < 0) {
-                return decoded(from, length);
+                return Utf8.decode(bytes, from, length, origin + from);
             }
         }
         return new String(bytes, from, length, StandardCharsets.US_ASCII);
@@ -260,17 +278,6 @@ public final class Unpacker {
             case 0xdb -> length32();
             default -> throw unexpected("string", format);
         };
-    }
-
-    private String decoded(int from, int length) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes, from, length))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new MalformedValueException(origin + from, "string is not UTF-8", e);
-        }
     }
 
     /** Reads a MessagePack binary value into a new array. */

@@ -2,9 +2,9 @@
  * The typed MessagePack codec for the arguments, results, exceptions and state of replicated beans.
  *
  * <p>{@link io.muster.codec.Codecs} reads generic signatures once, at deployment, and builds a tree of shapes for each.
- * Nothing is discovered later, and no class is loaded by a name from encoded data. Unsupported types are reported with
- * their path before the first call. {@link io.muster.codec.Shape} documents the format, which uses no extension types,
- * so any MessagePack tool can read it.
+ * Only a snapshot names classes, and only subclasses of declared ones; see {@link io.muster.codec.Subclasses}.
+ * Unsupported types are reported with their path before the first call. {@link io.muster.codec.Shape} documents the
+ * format, which uses no extension types, so any MessagePack tool can read it.
  *
  * <p>Input is untrusted. Lengths and depth are checked before allocation, and invalid input causes a
  * {@link io.muster.codec.MalformedValueException}, never an {@code Error}.

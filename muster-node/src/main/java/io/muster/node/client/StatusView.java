@@ -211,6 +211,7 @@ public final class StatusView {
         DivergenceDetector detector = state.detector();
         if (detector != null) {
             warning = joined(warning, detector.replay().warning());
+            warning = joined(warning, detector.snapshots().warning());
             DiscardedValues discarded = detector.discarded();
             warning = joined(warning, discarded == null ? null : discarded.warning());
         }

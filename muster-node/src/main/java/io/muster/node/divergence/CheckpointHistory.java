@@ -1,5 +1,7 @@
 package io.muster.node.divergence;
 
+import io.muster.codec.StateFindings;
+import io.muster.inspect.Inspectable;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -47,7 +49,10 @@ final class CheckpointHistory {
     private final TreeMap<Long, Own> kept = new TreeMap<>();
     private ResultTrail trail = new ResultTrail(0);
     private long second;
+    private final SnapshotWarnings snapshots;
     private long digestedAt;
+    private long inspectedIndex;
+    private long nextInspection;
     private long lastCost;
     private long cost;
     private int sharers = 1;
@@ -58,6 +63,8 @@ final class CheckpointHistory {
         this.context = context;
         this.state = state;
         this.digestedAt = context.now();
+        this.nextInspection = digestedAt;
+        this.snapshots = new SnapshotWarnings(context.group());
     }
 
     /**
@@ -163,12 +170,40 @@ final class CheckpointHistory {
         return own;
     }
 
-    /** Returns the digest of the state, or null if it fails. */
+    /** Inspects a changed state that is rarely or never hashed, because it is large or has no peer. */
+    void inspectIfDue() {
+        long began = context.now();
+        if (inspectedIndex == state.lastIndex() || began - nextInspection < 0) {
+            return;
+        }
+        inspectedIndex = state.lastIndex();
+        try (StateFindings findings = StateFindings.ofInspection()) {
+            if (Inspectable.of(state.handler()).boundedDigest().isPresent()) {
+                snapshots.onInspection(findings);
+            }
+        } catch (Throwable e) {
+            LOG.log(Level.DEBUG, () -> "the inspection of group " + context.group() + " failed", e);
+        }
+        nextInspection = began + Math.max(SECOND_NANOS, (context.now() - began) * COST_RATIO * sharers);
+    }
+
+    SnapshotWarnings snapshots() {
+        return snapshots;
+    }
+
+    /**
+     * Returns the digest of the state, or null if it fails. The state is also inspected, so that a value that a
+     * snapshot cannot keep is reported long before the next one.
+     */
     @Nullable
     Long digest() {
         long began = context.now();
-        try {
-            return state.handler().comparedDigest();
+        try (StateFindings findings = StateFindings.ofInspection()) {
+            Long digest = state.handler().comparedDigest();
+            snapshots.onInspection(findings);
+            inspectedIndex = state.lastIndex();
+            nextInspection = began + SECOND_NANOS;
+            return digest;
         } catch (Throwable e) {
             LOG.log(
                     Level.WARNING,

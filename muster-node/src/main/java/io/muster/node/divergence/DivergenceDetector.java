@@ -50,6 +50,7 @@ public final class DivergenceDetector {
     private final long build;
     private final Rollout rollout;
     private final ReplayCheck replay;
+    private final CurrentMembers current;
 
     private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
     // The peers that differed when they were compared last.
@@ -74,7 +75,8 @@ public final class DivergenceDetector {
         this.build = context.builds().build();
         this.rollout = new Rollout(context.builds(), self);
         this.replay = new ReplayCheck(context, history);
-        this.donor = new StateDonor(context, state);
+        this.current = new CurrentMembers(self);
+        this.donor = new StateDonor(context, state, current);
     }
 
     /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
@@ -100,6 +102,14 @@ public final class DivergenceDetector {
     /** Returns the check of commands that are replayed by changed code. */
     public ReplayCheck replay() {
         return replay;
+    }
+
+    public SnapshotWarnings snapshots() {
+        return history.snapshots();
+    }
+
+    public CurrentMembers currentMembers() {
+        return current;
     }
 
     /** Returns the record of stored values that this build has left out, or null if the group has none. */
@@ -213,6 +223,7 @@ public final class DivergenceDetector {
         }
         history.pace(groups, difference != null || rollout.awaitsComparison());
         donor.tick(context.now());
+        history.inspectIfDue();
         StateRepair running = repair;
         if (running != null) {
             running.tick();

@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.codec.StateFindings;
 import io.muster.node.env.NodeLogger;
 import io.muster.raft.Payload;
 import java.io.ByteArrayOutputStream;
@@ -18,13 +19,15 @@ final class StateDonor {
 
     private final DivergenceContext context;
     private final ComparedState state;
+    private final CurrentMembers members;
     private byte @Nullable [] encoded;
     private long peer;
     private long transfer;
     private long index;
     private long busyUntil;
 
-    StateDonor(DivergenceContext context, ComparedState state) {
+    StateDonor(DivergenceContext context, ComparedState state, CurrentMembers members) {
+        this.members = members;
         this.context = context;
         this.state = state;
         this.busyUntil = context.now();
@@ -35,7 +38,7 @@ final class StateDonor {
         boolean free = now - busyUntil >= 0 || (encoded != null && from == peer);
         boolean current = from == peer && ask.transfer() == transfer;
         if (!current && free && ask.offset() == 0 && state.lastIndex() >= ask.least()) {
-            encoded = encode();
+            encoded = encode(from);
             peer = from;
             transfer = ask.transfer();
             index = state.lastIndex();
@@ -62,8 +65,11 @@ final class StateDonor {
         }
     }
 
-    private byte @Nullable [] encode() {
-        try (BoundedBuffer out = new BoundedBuffer()) {
+    @SuppressWarnings("try") // the findings act through the current thread
+    private byte @Nullable [] encode(long receiver) {
+        String older = members.contains(receiver) ? null : "with the key " + receiver;
+        try (BoundedBuffer out = new BoundedBuffer();
+                StateFindings unused = StateFindings.ofSnapshot(older)) {
             state.save(out);
             return out.toByteArray();
         } catch (IOException | RuntimeException e) {

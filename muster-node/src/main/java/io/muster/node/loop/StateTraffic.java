@@ -2,6 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.LoopEvent;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.divergence.PeerMessage;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
@@ -41,10 +42,23 @@ final class StateTraffic {
     boolean onReply(long peer, Call.Reply reply) {
         if (reply.token() == PeerMessage.TOKEN) {
             onCheck(peer, reply.payload());
+            if (schemas != null) {
+                // Followers of a group that was created after they had connected have not exchanged schemas.
+                schemas.tell(peer);
+            }
         } else if (reply.token() == MemberSchemas.TOKEN && schemas != null) {
             schemas.onSchema(peer, reply.payload());
+            // The releases that send no schema cannot restore subclasses either.
+            markCurrent(peer);
         }
         return reply.token() == PeerMessage.TOKEN || reply.token() == MemberSchemas.TOKEN;
+    }
+
+    private void markCurrent(long peer) {
+        DivergenceDetector detector = group.state().detector();
+        if (detector != null) {
+            detector.currentMembers().add(peer, members.get());
+        }
     }
 
     void onConnected(long peer) {

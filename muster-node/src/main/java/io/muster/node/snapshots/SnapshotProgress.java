@@ -2,6 +2,7 @@ package io.muster.node.snapshots;
 
 import io.muster.node.env.NodeMetrics;
 import io.muster.raft.SnapshotMark;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class SnapshotProgress {
 
     /** The monotonic time in nanoseconds at which the group's latest snapshot was completed or abandoned. */
     public volatile long endedAt;
+
+    /** Receives the failure of each snapshot that has ended, or null if it was stored. */
+    public volatile Consumer<@Nullable Exception> listener = failure -> {};
 
     private final LongSupplier nanoTime;
 

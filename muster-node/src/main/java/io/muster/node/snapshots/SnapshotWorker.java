@@ -236,6 +236,7 @@ public final class SnapshotWorker implements Duty {
             writer.commit();
             progress.metrics.snapshotTaken(progress.size);
             progress.metrics.observer().snapshotTaken(group, mark.last().index(), progress.size);
+            progress.listener.accept(null);
             progress.tail = mark;
             // Read before end(), after which the applier may start the next snapshot.
             long retain = progress.retain;
@@ -280,6 +281,7 @@ public final class SnapshotWorker implements Duty {
      * is lost, but the Raft log keeps growing until a later snapshot succeeds.
      */
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
+        progress.listener.accept(why);
         progress.failure = why;
         progress.end();
         progress.metrics.snapshotFailed();

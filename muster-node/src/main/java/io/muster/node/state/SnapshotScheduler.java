@@ -1,15 +1,19 @@
 package io.muster.node.state;
 
 import io.muster.MusterConfig;
+import io.muster.codec.StateFindings;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Mailbox;
 import io.muster.log.NoSpaceException;
 import io.muster.node.call.LoopEvent;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.snapshots.SnapshotProgress;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.raft.Entry;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
@@ -316,7 +320,19 @@ public final class SnapshotScheduler {
     /** Starts a snapshot of a group, and records in the metrics how long this delayed the applying of entries. */
     private void takeTimed(int group, Due due, long now) {
         long began = applyProgress.recordProgress();
-        take(group, due, now);
+        DivergenceDetector detector = due.state.detector();
+        if (detector == null) {
+            take(group, due, now);
+        } else {
+            Payload members = due.state.members();
+            String older =
+                    members.size() == 0 ? null : detector.currentMembers().older(Membership.decode(members));
+            due.progress.listener = detector.snapshots()::onSnapshot;
+            try (StateFindings findings = StateFindings.ofSnapshot(older)) {
+                take(group, due, now);
+                detector.snapshots().onCapture(findings);
+            }
+        }
         metrics.paused(applyProgress.recordProgress() - began);
     }
 

@@ -68,7 +68,7 @@ public final class MemberSchemas {
     }
 
     /** Sends this node's schema to a peer, unless it has been sent on the current connection. */
-    void tell(long peer) {
+    public void tell(long peer) {
         if (told.contains(peer)) {
             return;
         }

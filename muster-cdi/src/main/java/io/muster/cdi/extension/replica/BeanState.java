@@ -63,9 +63,14 @@ final class BeanState {
         }
     }
 
-    void write(Packer out) {
+    LiveState fields() {
+        return fields;
+    }
+
+    /** Writes the state. {@code survey} covers all beans that are written to {@code out}. */
+    void write(Packer out, LiveState.Survey survey) {
         out.integer(own == null ? BY_FIELD : WITH_PARTS);
-        fields.write(out);
+        survey.write(fields, out);
         save(out);
     }
 

@@ -8,6 +8,7 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
+import io.muster.codec.LiveState;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
@@ -310,9 +311,11 @@ public final class BeanStateMachine
         out.integer(applied.size());
         applied.values().stream().sorted().forEach(out::string);
         migrations.write(out);
+        LiveState.Survey survey = LiveState.forSnapshot(
+                states.values().stream().map(BeanState::fields).toList());
         states.forEach((name, state) -> {
             out.string(name);
-            state.write(out);
+            state.write(out, survey);
         });
         out.nil();
     }
@@ -384,6 +387,7 @@ public final class BeanStateMachine
     }
 
     private long digest(ReplicatedBean<?> bean, ToLongBiFunction<ObjectState, Object> ofBean) {
+        Objects.requireNonNull(states.get(bean.name())).fields().inspect();
         try {
             return ofBean.applyAsLong(bean.state(), plain.of(bean));
         } catch (NotEncodableException e) {

@@ -1,0 +1,95 @@
+package io.muster.codec;
+
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what the current thread finds that a snapshot cannot keep. Each finding names a field and a remedy, and
+ * quotes no value.
+ *
+ * <p>Open an instance in a {@code try}-with-resources statement. Instances can be nested; only the innermost collects.
+ */
+public final class StateFindings implements AutoCloseable {
+    private static final int FINDINGS_MAX = 8;
+    private static final ThreadLocal<@Nullable StateFindings> CURRENT = new ThreadLocal<>();
+
+    private final @Nullable StateFindings outer = CURRENT.get();
+    private final boolean inspects;
+    private final @Nullable String olderMember;
+    private final TreeSet<String> changes = new TreeSet<>();
+    private final TreeSet<String> failures = new TreeSet<>();
+
+    private StateFindings(boolean inspects, @Nullable String olderMember) {
+        this.inspects = inspects;
+        this.olderMember = olderMember;
+    }
+
+    /**
+     * Starts to collect the findings of a snapshot.
+     *
+     * @param olderMember a member whose Muster release may not read subclasses, or null. The snapshot fails rather than
+     *     let that member restore another state.
+     */
+    public static StateFindings ofSnapshot(@Nullable String olderMember) {
+        return open(new StateFindings(false, olderMember));
+    }
+
+    /** Starts to collect, and makes {@link LiveState#inspect} examine its state. */
+    public static StateFindings ofInspection() {
+        return open(new StateFindings(true, null));
+    }
+
+    private static StateFindings open(StateFindings findings) {
+        CURRENT.set(findings);
+        return findings;
+    }
+
+    static boolean inspects() {
+        StateFindings current = CURRENT.get();
+        return current != null && current.inspects;
+    }
+
+    static @Nullable String olderMember() {
+        StateFindings current = CURRENT.get();
+        return current == null ? null : current.olderMember;
+    }
+
+    static void addChange(String finding) {
+        StateFindings current = CURRENT.get();
+        if (current != null && current.changes.size() < FINDINGS_MAX) {
+            current.changes.add(finding);
+        }
+    }
+
+    static void addFailure(NotEncodableException failure) {
+        StateFindings current = CURRENT.get();
+        if (current != null && current.failures.size() < FINDINGS_MAX) {
+            current.failures.add(describe(failure));
+        }
+    }
+
+    /** Returns the text of a failure without that of its cause, which may quote the state. */
+    public static String describe(NotEncodableException failure) {
+        Throwable cause = failure.getCause();
+        return cause == null
+                ? String.valueOf(failure.getMessage())
+                : failure.path() + ": encoding failed with " + cause.getClass().getName();
+    }
+
+    /** Returns the values that would behave differently after a restore. */
+    public List<String> changes() {
+        return List.copyOf(changes);
+    }
+
+    /** Returns the values that an inspection has found to make a snapshot fail. */
+    public List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    @Override
+    @SuppressWarnings("ThreadLocalUsage") // the outer instance must become current again
+    public void close() {
+        CURRENT.set(outer);
+    }
+}

@@ -1,0 +1,135 @@
+package io.muster.codec;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shapes of the subclasses that a state holds in place of declared classes. They are built on first use, because no
+ * signature names them. Thread-safe.
+ */
+final class Subclasses {
+    private final Supplier<Codecs> source;
+    private @Nullable Codecs codecs;
+    private final @Nullable ClassLoader loader;
+    private final Map<Class<?>, Shape<Object>> known = new HashMap<>();
+    private final Map<Class<?>, Optional<Shape<?>>> shown = new HashMap<>();
+    private volatile boolean restored;
+
+    /**
+     * Creates an instance that finds classes through {@code loader}. {@code source} supplies codecs that nothing else
+     * uses.
+     */
+    Subclasses(Supplier<Codecs> source, @Nullable ClassLoader loader) {
+        this.source = source;
+        this.loader = loader;
+    }
+
+    private Codecs codecs() {
+        if (codecs == null) {
+            codecs = source.get();
+        }
+        return codecs;
+    }
+
+    /** Returns the class that a shape declares if that is an application's class and may be extended, or else null. */
+    static @Nullable Class<?> extensible(Shape<?> shape) {
+        Class<?> type = shape instanceof ObjectShape object
+                ? object.type()
+                : shape instanceof RecordShape made ? made.type() : null;
+        return type == null
+                        || type.isRecord()
+                        || (Map.Entry.class.isAssignableFrom(type) && type.getClassLoader() == null)
+                ? null
+                : type;
+    }
+
+    /** Returns whether a value is an instance of a proper subclass of the class that a shape declares. */
+    static boolean isSubclass(Shape<?> shape, Object value) {
+        Class<?> declared = extensible(shape);
+        return declared != null && declared != value.getClass() && declared.isInstance(value);
+    }
+
+    /**
+     * Returns the shape of a subclass.
+     *
+     * @throws NotEncodableException if it cannot be stored
+     */
+    synchronized Shape<Object> of(Class<?> type) {
+        Shape<Object> shape = known.get(type);
+        if (shape != null) {
+            return shape;
+        }
+        // The compiler and proxy libraries number such classes, so the name may later stand for another one.
+        if (type.getCanonicalName() == null || type.getName().contains("$$") || find(type.getName()) != type) {
+            throw new NotEncodableException(
+                    "",
+                    "an instance of " + type.getName() + ", a subclass without a permanent name",
+                    "Store an instance of a top-level or static nested class");
+        }
+        List<CodecProblem> problems = codecs().problems(type, "subclass " + type.getSimpleName());
+        if (!problems.isEmpty()) {
+            throw CodecProblem.exception(problems);
+        }
+        shape = codecs().<Object>of(type, "").shape();
+        known.put(type, shape);
+        return shape;
+    }
+
+    /**
+     * Returns the shape of a stored subclass. The named class is not initialized unless it extends the declared one.
+     */
+    Shape<Object> named(Unpacker in, String name, Shape<?> declared) {
+        Class<?> type = find(name);
+        Class<?> base = declared instanceof SumShape sum ? sum.type() : extensible(declared);
+        if (type == null || base == null || !base.isAssignableFrom(type)) {
+            throw in.malformed("the stored data has an instance of " + RemovedMembers.printable(name)
+                    + ", which this build lacks as a subclass of the declared class. Restore that"
+                    + " class, and replace its"
+                    + " instances with @Migrate before you remove or rename it");
+        }
+        restored = true;
+        return of(type);
+    }
+
+    /** Returns whether a snapshot has held a subclass, which shows that all members could restore one. */
+    boolean wereRestored() {
+        return restored;
+    }
+
+    /**
+     * Returns the members to show for an object. They include those of its subclass, if that can be stored.
+     *
+     * @param shape an {@link ObjectShape} or a {@link RecordShape}
+     */
+    static Members shownMembers(Shape<?> shape, Object value) {
+        Shape<?> shown = shape;
+        if (isSubclass(shape, value)) {
+            Subclasses all =
+                    shape instanceof ObjectShape object ? object.subclasses() : ((RecordShape) shape).subclasses();
+            Shape<?> own = all.storable(value.getClass());
+            shown = own instanceof ObjectShape || own instanceof RecordShape ? own : shape;
+        }
+        return shown instanceof ObjectShape object ? object.members() : ((RecordShape) shown).members();
+    }
+
+    private synchronized @Nullable Shape<?> storable(Class<?> type) {
+        return shown.computeIfAbsent(
+                        type,
+                        key -> codecs().problems(key, "").isEmpty()
+                                ? Optional.of(codecs().of(key, "").shape())
+                                : Optional.empty())
+                .orElse(null);
+    }
+
+    private @Nullable Class<?> find(String name) {
+        try {
+            return Class.forName(name, false, loader);
+        } catch (ClassNotFoundException | LinkageError e) {
+            return null;
+        }
+    }
+}
