@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Constructor injection, configuration, instance loggers and computed constants in replicated beans. */
+/** Constructor injection, configuration, instance loggers, locks and computed constants in replicated beans. */
 @SuppressWarnings({"NullAway", "UnusedVariable"}) // The container injects the fields and parameters.
 class InjectionStylesTest {
     interface Counting {
@@ -66,6 +68,8 @@ class InjectionStylesTest {
         private final Logger log = Logger.getLogger(getClass().getName());
         private final System.Logger systemLog = System.getLogger("sales");
         private final Duration validity = Duration.ofMinutes(5);
+        private final Object monitor = new Object();
+        private final Lock lock = new ReentrantLock();
         private final Counting totals;
         private final Doubler doubler;
         private final Clock clock;
@@ -91,7 +95,9 @@ class InjectionStylesTest {
         public Duration sell(int n) {
             log.fine("selling");
             systemLog.log(System.Logger.Level.DEBUG, "selling");
-            tally.count++;
+            synchronized (monitor) {
+                tally.count++;
+            }
             if (totals.add(doubler.twice(n)) > 100) {
                 throw new IllegalStateException("too much");
             }
@@ -100,7 +106,12 @@ class InjectionStylesTest {
         }
 
         public String report() {
-            return tally.count + " for " + totals.total() + " " + currency;
+            lock.lock();
+            try {
+                return tally.count + " for " + totals.total() + " " + currency;
+            } finally {
+                lock.unlock();
+            }
         }
     }
 

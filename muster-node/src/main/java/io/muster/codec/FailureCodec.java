@@ -104,6 +104,11 @@ public final class FailureCodec {
                 && (type == null || !type.canRebuild() || !type.isWhole());
     }
 
+    /** Returns whether a class is common or declared. */
+    public boolean knows(Class<?> type) {
+        return registry.containsKey(type.getName());
+    }
+
     /** Encodes an exception. This never fails: unsupported fields are omitted. */
     public byte[] encode(Throwable thrown) {
         return encode(thrown, 0);

@@ -404,4 +404,22 @@ final class LocalValueBeans {
             return Math.random();
         }
     }
+
+    @Replicated
+    static class Guarded {
+        @Write
+        public void undeclared() {
+            throw new SecurityException("no");
+        }
+
+        @Write
+        public void declared() throws SecurityException {
+            throw new SecurityException("no");
+        }
+
+        @Write
+        public void common() {
+            throw new IllegalStateException("no");
+        }
+    }
 }

@@ -76,6 +76,15 @@ class LocalValueCheckTest {
                 places(deploy(RELEASES, LocalValueBeans.Numbering.class), "MUSTER-1131 "));
     }
 
+    @Test
+    void anUncommonExceptionOfTheJdkIsReportedUnlessItIsDeclared() {
+        assertEquals(
+                List.of("Guarded.undeclared"), places(deploy(RELEASES, LocalValueBeans.Guarded.class), "MUSTER-1132 "));
+        try (Container container = Container.of(LocalValueBeans.Guarded.class)) {
+            assertThrows(SecurityException.class, container.get(LocalValueBeans.Guarded.class)::declared);
+        }
+    }
+
     private static List<String> divergingWrites() {
         return Stream.of(LocalValueBeans.Diverging.class.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(Write.class))

@@ -51,6 +51,7 @@ final class DataFlow {
     private final Map<Nondeterminism, String> reached = new LinkedHashMap<>();
     private final Map<HeapObject, String> firstChanges = new HashMap<>();
     private final @Nullable LocalFields local;
+    private final Set<Class<?>> escaping = new LinkedHashSet<>();
     private Value result = Value.NONE;
     private boolean reseeds;
     private boolean setsCalendar;
@@ -90,12 +91,14 @@ final class DataFlow {
      * @param sources all non-deterministic inputs
      * @param reached for each input that reaches state or result, what it reaches
      * @param neverAccepted the inputs that come from a field with which no earlier release deployed a bean
+     * @param thrown the classes of the exceptions that the code creates and does not catch
      */
     record Findings(
             Map<String, String> changes,
             Set<Nondeterminism> sources,
             Map<Nondeterminism, String> reached,
-            Set<Nondeterminism> neverAccepted) {}
+            Set<Nondeterminism> neverAccepted,
+            Set<Class<?>> thrown) {}
 
     /**
      * A call from outside the analyzed code.
@@ -178,7 +181,7 @@ final class DataFlow {
         } while (version != heap.version() + fields.version());
         sources.removeIf(source -> reseeds && source.kind() == Kind.RANDOM_FIELD);
         reached.keySet().removeIf(this::isOverwritten);
-        return new Findings(changes, sources, reached, fields.neverAccepted());
+        return new Findings(changes, sources, reached, fields.neverAccepted(), escaping);
     }
 
     /** Returns the result of the last call that was analyzed. */
@@ -246,6 +249,11 @@ final class DataFlow {
                         && (created.type() == MatchException.class || created.type() == AssertionError.class));
         if (!context.mayCatch() && !guard) {
             reaches(exception, "a thrown exception");
+            for (HeapObject object : exception.objects()) {
+                if (object instanceof HeapObject.Local created && created.type() != null) {
+                    escaping.add(created.type());
+                }
+            }
         }
     }
 

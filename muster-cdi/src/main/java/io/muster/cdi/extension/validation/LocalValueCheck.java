@@ -31,8 +31,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reports state and results that depend on what each node has for itself (problems 1128, 1129 and 1131): injected
- * beans, static and transient fields, the values that initialization computes, and the copies of arguments.
+ * Reports state and results that depend on what each node has for itself (problems 1128, 1129, 1131 and 1132): injected
+ * beans, static and transient fields, the values that initialization computes, and the copies of arguments and
+ * exceptions.
  *
  * <p>The check needs bean resolution, so it runs after {@link FlowCheck} and leaves out what that has reported. Earlier
  * releases deployed such applications, so its findings are errors only under {@code muster.release}.
@@ -121,6 +122,7 @@ public final class LocalValueCheck {
             table.reads().values().forEach(read -> analyze(read, new HashSet<>())
                     .ifPresent(findings -> reportRead(table.where(read), findings)));
         }
+        first.forEach((write, findings) -> checkExceptions(write, table.where(write), findings));
         checkInitialState();
         table.writes().values().forEach(write -> checkArguments(write, table.where(write)));
         local.unread()
@@ -141,6 +143,23 @@ public final class LocalValueCheck {
                                 && local.initial(bean.javaClass(), field)
                                         .objects()
                                         .isEmpty()));
+    }
+
+    /** A result holds only the common and the declared exceptions of the platform, and those of Jakarta REST. */
+    private void checkExceptions(Method write, String where, Findings findings) {
+        for (Class<?> type : findings.thrown()) {
+            if (bean.method(write) instanceof BeanMethod.WriteMethod method
+                    && RuntimeException.class.isAssignableFrom(type)
+                    && type.getName().matches("(java|jakarta)\\.(?!ws\\.rs\\.).*")
+                    && !method.failures().knows(type)) {
+                problems.warning(
+                        1132,
+                        where,
+                        "throws " + type.getSimpleName()
+                                + ", which reaches the caller as ApplicationFailedException. Declare it"
+                                + " in the throws clause");
+            }
+        }
     }
 
     /** A write changes a copy of its argument. Unless it returns something, its caller cannot learn the change. */

@@ -14,11 +14,13 @@ import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Inject;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +29,12 @@ import java.util.stream.Stream;
 
 /** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1208. */
 final class StateReader {
-    private static final Set<String> LOGGERS = Set.of(
+    /** The loggers and locks, which hold no data. */
+    private static final Set<String> TOOLS = Set.of(
+            "java.util.concurrent.locks.Lock",
+            "java.util.concurrent.locks.ReentrantLock",
+            "java.util.concurrent.locks.ReadWriteLock",
+            "java.util.concurrent.locks.ReentrantReadWriteLock",
             "java.lang.System$Logger",
             "java.util.logging.Logger",
             "org.slf4j.Logger",
@@ -71,7 +78,7 @@ final class StateReader {
         return injected;
     }
 
-    /** Returns the fields that hold a logger, or a bean that was injected into a constructor or initializer. */
+    /** Returns the fields that hold a logger, a lock, or a bean that was injected into a constructor or initializer. */
     Set<Field> dependencies() {
         return dependencies;
     }
@@ -81,7 +88,7 @@ final class StateReader {
         if (field.isAnnotationPresent(ObjectGraph.class) || field.isAnnotationPresent(StoredAsJson.class)) {
             return false;
         }
-        if (LOGGERS.contains(field.getType().getName())) {
+        if (TOOLS.contains(field.getType().getName()) || isMonitor(field)) {
             return true;
         }
         Set<HeapObject> objects = local.initial(type.getJavaClass(), field).objects();
@@ -94,6 +101,31 @@ final class StateReader {
                 || Stream.of(field.getType().getAnnotations())
                         .anyMatch(annotation -> container.isNormalScope(annotation.annotationType()))
                 || !codecs.problems(declared, id(field)).isEmpty();
+    }
+
+    /** Returns whether a final field gets a {@code new Object()}. */
+    private boolean isMonitor(Field field) {
+        if (field.getType() != Object.class || !Modifier.isFinal(field.getModifiers())) {
+            return false;
+        }
+        Class<?> owner = field.getDeclaringClass();
+        try {
+            for (Constructor<?> constructor : owner.getDeclaredConstructors()) {
+                List<ClassFile.Use> uses = code.file(owner).uses("<init>" + CodeWalk.descriptor(constructor));
+                // The instantiation, the call of the constructor, and the assignment.
+                for (int i = 2; i < uses.size(); i++) {
+                    if (uses.get(i).opcode() == ClassFile.PUTFIELD
+                            && uses.get(i).name().equals(field.getName())) {
+                        return uses.get(i - 2).opcode() == ClassFile.NEW
+                                && uses.get(i - 2).owner().equals("java/lang/Object");
+                    }
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            // The field is then reported as one that cannot be stored.
+            return false;
+        }
     }
 
     ObjectState read() {
