@@ -43,7 +43,10 @@ public final class LiveState {
     private final @Nullable Object[] initial;
     private final byte[] blank;
 
-    // What the last read has found.
+    /** The number of objects that the last survey has found. It sizes the table of the next one. */
+private int objects;
+
+// What the last read has found.
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
@@ -64,8 +67,8 @@ public final class LiveState {
         // A stream has no size limit, and the initial state may hold a large array.
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Packer out = new Packer(bytes);
-        write(out);
-        out.flush();
+        write(out, StateSurvey.of(List.of(this)));
+out.flush();
         this.blank = bytes.toByteArray();
     }
 
@@ -75,7 +78,7 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public void write(Packer out) {
-        write(out, StateSurvey.of(List.of(this)));
+        write(out, StateFindings.survey(List.of(this)));
     }
 
     /**
@@ -93,7 +96,7 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public static Survey forSnapshot(List<LiveState> states) {
-        return StateSurvey.of(states);
+        return StateFindings.survey(states);
     }
 
     /** Surveys the states that are saved to undo a write. Writing them refuses a subclass. */
@@ -146,7 +149,11 @@ public final class LiveState {
         return fields;
     }
 
-    Subclasses subclasses() {
+    int objects() { return objects; }
+
+void objects(int found) { objects = found; }
+
+Subclasses subclasses() {
         return subclasses;
     }
 

@@ -20,13 +20,17 @@ public final class StateFindings implements AutoCloseable {
     private final TreeSet<String> changes = new TreeSet<>();
     private final TreeSet<String> failures = new TreeSet<>();
 
-    private StateFindings(boolean inspects, @Nullable String olderMember) {
+    // A capture that outgrows the memory is repeated to the disk, and then needs the same survey.
+private List<LiveState> surveyed = List.of();
+private @Nullable StateSurvey survey;
+
+private StateFindings(boolean inspects, @Nullable String olderMember) {
         this.inspects = inspects;
         this.olderMember = olderMember;
     }
 
     /**
-     * Starts to collect the findings of a snapshot.
+     * Starts to collect the findings of a snapshot. The state must not change until this instance is closed.
      *
      * @param olderMember a member whose Muster release may not read subclasses, or null. The snapshot fails rather than
      *     let that member restore another state.
@@ -45,7 +49,20 @@ public final class StateFindings implements AutoCloseable {
         return findings;
     }
 
-    static boolean inspects() {
+    /** Returns the survey of some states. The current snapshot, if any, surveys them only once. */
+static StateSurvey survey(List<LiveState> states) {
+ StateFindings current = CURRENT.get();
+ if (current == null || current.inspects) {
+  return StateSurvey.of(states);
+ }
+ if (current.survey == null || !current.surveyed.equals(states)) {
+  current.survey = StateSurvey.of(states);
+  current.surveyed = states;
+ }
+ return current.survey;
+}
+
+static boolean inspects() {
         StateFindings current = CURRENT.get();
         return current != null && current.inspects;
     }

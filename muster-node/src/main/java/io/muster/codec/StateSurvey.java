@@ -26,7 +26,7 @@ final class StateSurvey implements LiveState.Survey {
     private final Purpose purpose;
     private final Wrappers wrappers = new Wrappers();
     private final ValueNotes valueNotes = new ValueNotes(wrappers);
-    private final IdentityHashMap<Object, Identity> identities = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Identity> identities;
     private final IdentityHashMap<LiveState, List<FieldWalk>> walks = new IdentityHashMap<>();
     private final Set<Object> sharedInitials = Collections.newSetFromMap(new IdentityHashMap<>());
     private int ids;
@@ -51,8 +51,9 @@ final class StateSurvey implements LiveState.Survey {
         }
     }
 
-    private StateSurvey(Purpose purpose) {
-        this.purpose = purpose;
+    private StateSurvey(Purpose purpose, Collection<LiveState> states) {
+ this.purpose = purpose;
+ this.identities = new IdentityHashMap<>(purpose == Purpose.INSPECTION ? 0 : states.stream().mapToInt(LiveState::objects).sum());
     }
 
     /**
@@ -61,7 +62,7 @@ final class StateSurvey implements LiveState.Survey {
      * @throws NotEncodableException if a value cannot be encoded
      */
     static StateSurvey of(Collection<LiveState> states) {
-        return new StateSurvey(Purpose.SNAPSHOT).add(states);
+        return new StateSurvey(Purpose.SNAPSHOT, states).add(states);
     }
 
     /**
@@ -69,12 +70,12 @@ final class StateSurvey implements LiveState.Survey {
      * the same in every release: writing them refuses a subclass, and this method throws nothing.
      */
     static StateSurvey forRollback(Collection<LiveState> states) {
-        return new StateSurvey(Purpose.ROLLBACK).add(states);
+        return new StateSurvey(Purpose.ROLLBACK, states).add(states);
     }
 
     /** Reports to {@link StateFindings} what a snapshot could not keep of the first values of each field. */
     static void inspect(LiveState state) {
-        new StateSurvey(Purpose.INSPECTION).add(List.of(state));
+        new StateSurvey(Purpose.INSPECTION, List.of()).add(List.of(state));
     }
 
     private StateSurvey add(Collection<LiveState> states) {
@@ -86,13 +87,15 @@ final class StateSurvey implements LiveState.Survey {
                     kept.add(value);
                 }
             }
-            List<FieldWalk> fields = new ArrayList<>();
+            int before = identities.size();
+List<FieldWalk> fields = new ArrayList<>();
             for (int i = 0; i < state.fields().size(); i++) {
                 FieldWalk walk = new FieldWalk(state, i, kept);
                 walk.run();
                 fields.add(walk);
             }
             walks.put(state, fields);
+if (purpose != Purpose.INSPECTION) { state.objects(identities.size() - before); }
         }
         return this;
     }
@@ -105,7 +108,9 @@ final class StateSurvey implements LiveState.Survey {
     /** Returns the writer of one field of a surveyed state. */
     NotedWriter writer(LiveState state, int field) {
         FieldWalk walk = Objects.requireNonNull(walks.get(state)).get(field);
-        NotedWriter writer = new NotedWriter(purpose == Purpose.ROLLBACK ? null : state.subclasses());
+        if (walk.writer != null) { return walk.writer; }
+NotedWriter writer = new NotedWriter(purpose == Purpose.ROLLBACK ? null : state.subclasses());
+walk.writer = writer;
         for (int i = 0; i < walk.occurrences.size(); i++) {
             Identity identity = walk.occurrences.get(i);
             int id = identity == null ? 0 : identity.id;
@@ -122,6 +127,7 @@ final class StateSurvey implements LiveState.Survey {
         private final LiveState state;
         private final int index;
         private final StateField field;
+private final Consumer<String> report;
 
         /** The objects that the constructor put into state fields and that are still there. */
         private final Set<Object> kept;
@@ -130,7 +136,8 @@ final class StateSurvey implements LiveState.Survey {
         private final List<@Nullable Identity> occurrences = new ArrayList<>();
         private final List<Note> notes = new ArrayList<>();
 
-        private boolean isInitial;
+        private @Nullable NotedWriter writer;
+private boolean isInitial;
         private int depth;
         private int visited;
 
@@ -142,6 +149,7 @@ final class StateSurvey implements LiveState.Survey {
             this.index = index;
             this.field = state.fields().get(index);
             this.kept = kept;
+this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
         }
 
         void run() {
@@ -192,8 +200,9 @@ final class StateSurvey implements LiveState.Survey {
                 return;
             }
             isInitial |= depth == 0 && value == initial;
-            Identity known = identities.get(target);
-            Identity identity = known == null && hasIdentity(target, container) ? new Identity() : known;
+            boolean identified = hasIdentity(target, container);
+Identity known = identified ? identities.get(target) : null;
+Identity identity = known == null && identified ? new Identity() : known;
             if (known == null && identity != null) {
                 identities.put(target, identity);
             } else if (known != null && known.id == 0 && repeated == 0) {
@@ -201,8 +210,7 @@ final class StateSurvey implements LiveState.Survey {
             }
             // Another reference restores such an object with all its properties.
             boolean restoredElsewhere = known != null || (kept.contains(target) && !(depth == 0 && value == initial));
-            Consumer<String> changes =
-                    restoredElsewhere ? finding -> {} : finding -> StateFindings.addChange(field.id() + ": " + finding);
+            Consumer<String> changes = restoredElsewhere ? finding -> {} : report;
             Note note = container
                     ? valueNotes.ofContainer(unwrapped, initialOf(value, initial), changes)
                     : valueNotes.ofObject(shape, value, changes);
