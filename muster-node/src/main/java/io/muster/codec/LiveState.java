@@ -44,9 +44,9 @@ public final class LiveState {
     private final byte[] blank;
 
     /** The number of objects that the last survey has found. It sizes the table of the next one. */
-private int objects;
+    private int objects;
 
-// What the last read has found.
+    // What the last read has found.
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
@@ -68,7 +68,7 @@ private int objects;
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Packer out = new Packer(bytes);
         write(out, StateSurvey.of(List.of(this)));
-out.flush();
+        out.flush();
         this.blank = bytes.toByteArray();
     }
 
@@ -149,11 +149,15 @@ out.flush();
         return fields;
     }
 
-    int objects() { return objects; }
+    int objects() {
+        return objects;
+    }
 
-void objects(int found) { objects = found; }
+    void objects(int found) {
+        objects = found;
+    }
 
-Subclasses subclasses() {
+    Subclasses subclasses() {
         return subclasses;
     }
 

@@ -17,7 +17,7 @@ final class NotedWriter implements Tracker {
     private final List<Integer> ordinals = new ArrayList<>();
 
     private boolean measuring;
-private boolean measured;
+    private boolean measured;
     private long start;
     private int occurrences;
     private int next;
@@ -48,8 +48,8 @@ private boolean measured;
     /** Returns the notes with their positions. {@code field} writes the field to a packer. */
     List<Note> measure(Consumer<Packer> field) {
         if (hasNotes() && !measured) {
- measured = true;
- measuring = true;
+            measured = true;
+            measuring = true;
             try {
                 write(new Packer(this), field);
             } catch (NotEncodableException e) {

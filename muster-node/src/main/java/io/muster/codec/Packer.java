@@ -141,6 +141,9 @@ public final class Packer {
     /** Writes a field or an element like {@link Shape#put(Packer, Object, Object)}, through the tracker if any. */
     void value(Shape<Object> shape, @Nullable Object value, @Nullable Object initial) {
         if (tracker == null || value == null) {
+            if (tracker != null && shape instanceof OptionalShape) {
+                tracker.nullOptional();
+            }
             shape.put(this, value, initial);
         } else {
             tracker.put(this, shape, value, initial);

@@ -21,10 +21,10 @@ public final class StateFindings implements AutoCloseable {
     private final TreeSet<String> failures = new TreeSet<>();
 
     // A capture that outgrows the memory is repeated to the disk, and then needs the same survey.
-private List<LiveState> surveyed = List.of();
-private @Nullable StateSurvey survey;
+    private List<LiveState> surveyed = List.of();
+    private @Nullable StateSurvey survey;
 
-private StateFindings(boolean inspects, @Nullable String olderMember) {
+    private StateFindings(boolean inspects, @Nullable String olderMember) {
         this.inspects = inspects;
         this.olderMember = olderMember;
     }
@@ -50,19 +50,19 @@ private StateFindings(boolean inspects, @Nullable String olderMember) {
     }
 
     /** Returns the survey of some states. The current snapshot, if any, surveys them only once. */
-static StateSurvey survey(List<LiveState> states) {
- StateFindings current = CURRENT.get();
- if (current == null || current.inspects) {
-  return StateSurvey.of(states);
- }
- if (current.survey == null || !current.surveyed.equals(states)) {
-  current.survey = StateSurvey.of(states);
-  current.surveyed = states;
- }
- return current.survey;
-}
+    static StateSurvey survey(List<LiveState> states) {
+        StateFindings current = CURRENT.get();
+        if (current == null || current.inspects) {
+            return StateSurvey.of(states);
+        }
+        if (current.survey == null || !current.surveyed.equals(states)) {
+            current.survey = StateSurvey.of(states);
+            current.surveyed = states;
+        }
+        return current.survey;
+    }
 
-static boolean inspects() {
+    static boolean inspects() {
         StateFindings current = CURRENT.get();
         return current != null && current.inspects;
     }

@@ -29,6 +29,7 @@ final class StateSurvey implements LiveState.Survey {
     private final IdentityHashMap<Object, Identity> identities;
     private final IdentityHashMap<LiveState, List<FieldWalk>> walks = new IdentityHashMap<>();
     private final Set<Object> sharedInitials = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final RecordTrials trials = new RecordTrials();
     private int ids;
 
     private enum Purpose {
@@ -52,8 +53,11 @@ final class StateSurvey implements LiveState.Survey {
     }
 
     private StateSurvey(Purpose purpose, Collection<LiveState> states) {
- this.purpose = purpose;
- this.identities = new IdentityHashMap<>(purpose == Purpose.INSPECTION ? 0 : states.stream().mapToInt(LiveState::objects).sum());
+        this.purpose = purpose;
+        this.identities = new IdentityHashMap<>(
+                purpose == Purpose.INSPECTION
+                        ? 0
+                        : states.stream().mapToInt(LiveState::objects).sum());
     }
 
     /**
@@ -88,14 +92,16 @@ final class StateSurvey implements LiveState.Survey {
                 }
             }
             int before = identities.size();
-List<FieldWalk> fields = new ArrayList<>();
+            List<FieldWalk> fields = new ArrayList<>();
             for (int i = 0; i < state.fields().size(); i++) {
                 FieldWalk walk = new FieldWalk(state, i, kept);
                 walk.run();
                 fields.add(walk);
             }
             walks.put(state, fields);
-if (purpose != Purpose.INSPECTION) { state.objects(identities.size() - before); }
+            if (purpose != Purpose.INSPECTION) {
+                state.objects(identities.size() - before);
+            }
         }
         return this;
     }
@@ -108,9 +114,11 @@ if (purpose != Purpose.INSPECTION) { state.objects(identities.size() - before); 
     /** Returns the writer of one field of a surveyed state. */
     NotedWriter writer(LiveState state, int field) {
         FieldWalk walk = Objects.requireNonNull(walks.get(state)).get(field);
-        if (walk.writer != null) { return walk.writer; }
-NotedWriter writer = new NotedWriter(purpose == Purpose.ROLLBACK ? null : state.subclasses());
-walk.writer = writer;
+        if (walk.writer != null) {
+            return walk.writer;
+        }
+        NotedWriter writer = new NotedWriter(purpose == Purpose.ROLLBACK ? null : state.subclasses());
+        walk.writer = writer;
         for (int i = 0; i < walk.occurrences.size(); i++) {
             Identity identity = walk.occurrences.get(i);
             int id = identity == null ? 0 : identity.id;
@@ -127,7 +135,7 @@ walk.writer = writer;
         private final LiveState state;
         private final int index;
         private final StateField field;
-private final Consumer<String> report;
+        private final Consumer<String> report;
 
         /** The objects that the constructor put into state fields and that are still there. */
         private final Set<Object> kept;
@@ -137,7 +145,7 @@ private final Consumer<String> report;
         private final List<Note> notes = new ArrayList<>();
 
         private @Nullable NotedWriter writer;
-private boolean isInitial;
+        private boolean isInitial;
         private int depth;
         private int visited;
 
@@ -149,7 +157,7 @@ private boolean isInitial;
             this.index = index;
             this.field = state.fields().get(index);
             this.kept = kept;
-this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
+            this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
         }
 
         void run() {
@@ -188,6 +196,9 @@ this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
             if (purpose == Purpose.INSPECTION && ++visited > INSPECTED_MAX) {
                 throw new Enough();
             }
+            if (purpose == Purpose.INSPECTION) {
+                trials.check(shape, value, report);
+            }
             if (!Tracker.isOccurrence(shape, value)) {
                 descend(out, shape, value, initial);
                 return;
@@ -201,8 +212,8 @@ this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
             }
             isInitial |= depth == 0 && value == initial;
             boolean identified = hasIdentity(target, container);
-Identity known = identified ? identities.get(target) : null;
-Identity identity = known == null && identified ? new Identity() : known;
+            Identity known = identified ? identities.get(target) : null;
+            Identity identity = known == null && identified ? new Identity() : known;
             if (known == null && identity != null) {
                 identities.put(target, identity);
             } else if (known != null && known.id == 0 && repeated == 0) {
@@ -223,6 +234,11 @@ Identity identity = known == null && identified ? new Identity() : known;
             repeated += known == null ? 0 : 1;
             descend(out, note.has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
             repeated -= known == null ? 0 : 1;
+        }
+
+        @Override
+        public void nullOptional() {
+            report.accept("an Optional that is null becomes empty. Initialize it with Optional.empty()");
         }
 
         @Override

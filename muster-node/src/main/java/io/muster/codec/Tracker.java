@@ -18,6 +18,9 @@ interface Tracker {
     /** Receives the objects that a constructor puts into several fields or instances, before its class is written. */
     default void sharedInitials(List<Object> objects) {}
 
+    /** Learns that the next value is null in place of an {@code Optional}, which is decoded as an empty one. */
+    default void nullOptional() {}
+
     /** Returns whether a value is an <em>occurrence</em>: a reference to an object that may need a {@link Note}. */
     static boolean isOccurrence(Shape<?> shape, Object value) {
         if (shape instanceof JsonLikeShape) {

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how the notes of a snapshot work with other builds and releases, and the reports of what they cannot keep. */
-@SuppressWarnings("JavaUtilDate") // applications store dates
+@SuppressWarnings({"JavaUtilDate", "NullableOptional"}) // applications store such values
 class StateNotesTest {
     static class User {
         static final User NOBODY = new User();
@@ -68,7 +69,25 @@ class StateNotesTest {
         final Map<String, User> byKey = new TreeMap<>();
     }
 
+    record Price(long cents) {
+        Price {
+            cents *= 100;
+        }
+    }
+
+    record Team(List<String> names) {
+        Team {
+            Objects.checkIndex(0, names.size());
+        }
+    }
+
     static class Odd {
+        final List<Price> prices = new ArrayList<>();
+        Team team = new Team(new ArrayList<>(List.of("ann")));
+
+        @Nullable
+        Optional<String> name = Optional.empty();
+
         final Set<List<Integer>> keys = new HashSet<>();
         Collection<Integer> numbers = new ArrayList<>();
         Set<Integer> sorted = new TreeSet<>(Comparator.comparing(i -> i % 3));
@@ -205,6 +224,9 @@ class StateNotesTest {
                         "sorted",
                         "gets the comparator",
                         odd -> odd.sorted = new TreeSet<>(Comparator.comparing(i -> -i))),
+                report("prices", "is changed by a constructor", odd -> odd.prices.add(new Price(1))),
+                report("team", "the restore would fail", odd -> odd.team.names().clear()),
+                report("name", "becomes empty", odd -> odd.name = null),
                 report("date", "becomes a java.util.Date", odd -> odd.date = new Timestamp(1)),
                 report("user", "the constant User.NOBODY", odd -> odd.user = User.NOBODY),
                 report("user", "@ObjectGraph", odd -> odd.user.boss = odd.user),
