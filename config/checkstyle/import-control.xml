@@ -192,6 +192,10 @@
       <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|state|membership|loop|client|groups|release)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="voiding">
+      <allow pkg="io.muster.node.(env|peer|call|snapshots|state|membership|loop|groups|voiding)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="bootstrap">
       <allow pkg="io.muster.node.(env|peer|storage|bootstrap)" regex="true"/>
       <disallow pkg="io.muster.node"/>

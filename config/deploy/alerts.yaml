@@ -26,6 +26,13 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} differs on {{ $labels.instance }}. Its log names the write that is not deterministic."
 
+      - alert: MusterWriteFailed
+        expr: increase(muster_apply_stops_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A write has thrown an Error on {{ $labels.instance }}. Its log names the method. See MUSTER-0403."
+
       - alert: MusterWriteForked
         expr: muster_forked_write > 0
         for: 1m

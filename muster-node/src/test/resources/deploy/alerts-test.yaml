@@ -9,6 +9,8 @@ tests:
         values: 2x30
       - series: 'muster_raft_voters{job="stock",instance="n1"}'
         values: 3x30
+      - series: 'muster_apply_stops_total{job="stock",instance="n1"}'
+        values: 0+1x30
       - series: 'muster_forked_write{job="stock",instance="n1"}'
         values: 1x30
       - series: 'muster_replayed_write{job="stock",instance="n1"}'
@@ -52,6 +54,7 @@ tests:
           - {labels: '{alertname="MusterNoLeader"}', value: 1}
           - {labels: '{alertname="MusterMemberUnreachable"}', value: 1}
           - {labels: '{alertname="MusterReplicasDiverged"}', value: 1}
+          - {labels: '{alertname="MusterWriteFailed"}', value: 1}
           - {labels: '{alertname="MusterWriteForked"}', value: 1}
           - {labels: '{alertname="MusterWriteReplayed"}', value: 1}
           - {labels: '{alertname="MusterReleaseWaiting"}', value: 1}

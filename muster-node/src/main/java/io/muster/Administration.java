@@ -144,6 +144,22 @@ public interface Administration {
     }
 
     /**
+     * Voids the write at which a group has stopped, because it threw an {@link Error} or does not return. No replica
+     * applies the write, and its call fails. A group does this by itself if it is certain that no member has applied
+     * the write. This method does not wait for that certainty: if an absent member or an earlier process has answered
+     * the write, then an acknowledged write is lost, and the later ones run without it. A call can be repeated.
+     *
+     * @param group the name of the group
+     * @param index the log index of the write, which the status names
+     * @param timeout the maximum time to wait
+     * @throws ServiceException if no replica has stopped at the index, a reachable one has applied the write, or the
+     *     time runs out
+     */
+    default void voidWrite(String group, long index, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot void a write");
+    }
+
+    /**
      * Creates a group on all members, including those that are down or join later. Does nothing if a group with the
      * same name and kind exists. Reusing the name of a deleted group creates a new, empty group.
      *

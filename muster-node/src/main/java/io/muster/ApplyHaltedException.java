@@ -3,8 +3,8 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when this node has stopped applying at an entry that it must not skip, because of an {@link Error} in
- * application code or a violated invariant. The outcome is definite for this call, which this node does not serve. A
+ * Thrown when this node has stopped applying at an entry that it must not skip, because of a failure that it cannot
+ * undo or a violated invariant. The outcome is definite for this call, which this node does not serve. A
  * retry with the same command id succeeds on another node.
  */
 public class ApplyHaltedException extends MusterException {

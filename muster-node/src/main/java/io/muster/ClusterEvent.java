@@ -289,7 +289,8 @@ public sealed interface ClusterEvent {
     }
 
     /**
-     * This node has stopped applying the log, because it can neither apply the next entry nor skip it.
+     * This node has stopped applying the log, because it can neither apply the next entry nor skip it. If the reason
+     * starts with {@code MUSTER-0403}, the group continues once the write is voided or another replica has applied it.
      *
      * @param group name of the group
      * @param term current term

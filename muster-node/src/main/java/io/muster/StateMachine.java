@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #apply} runs on one thread per group and never concurrently with a read of the group, so a plain
  * {@code HashMap} field is safe. It must be deterministic: no I/O, and no clock or randomness other than those of the
  * {@link ApplyContext}. An exception is a result: it is rethrown to the caller, and changes made before it are kept. An
- * {@link Error} is not a result: it halts this replica.
+ * {@link Error} is not a result: the write is voided and its call fails, unless another replica has applied it.
  *
  * @param <C> type of commands
  * @param <R> type of results

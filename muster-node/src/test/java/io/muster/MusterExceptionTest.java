@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.node.call.VoidedWriteException;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
 import java.io.ByteArrayInputStream;
@@ -59,6 +60,8 @@ class MusterExceptionTest {
                 new GroupException(GroupException.Reason.GONE, "tenant-7", "it was deleted", ID),
                 new RequestException(RequestException.Reason.UNREACHABLE, "n2 is not connected"),
                 new ApplyHaltedException(42, "OutOfMemoryError", ID),
+                new VoidedWriteException(VoidedWriteException.VOIDED, "Names.add threw", ID),
+                new VoidedWriteException(VoidedWriteException.REPEATED, "refused for 10 s", ID),
                 new BackupException(BackupException.Reason.FAILED, "after 5 ms", null),
                 new BackupException(BackupException.Reason.DAMAGED, "it ends too early", null),
                 new BackupException(BackupException.Reason.REFUSED, "/data is not empty", null),
@@ -91,7 +94,10 @@ class MusterExceptionTest {
     private static boolean extendsOurs(String name) {
         try {
             Class<?> type = Class.forName(name, false, MusterExceptionTest.class.getClassLoader());
-            return type != MusterException.class && MusterException.class.isAssignableFrom(type);
+            // A subclass of ApplyHaltedException has that code.
+            return type != MusterException.class
+                    && MusterException.class.isAssignableFrom(type)
+                    && type.getSuperclass() != ApplyHaltedException.class;
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(e);
         }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.BulkResult;
+import io.muster.MusterException;
 import io.muster.testing.MusterTest;
 import io.muster.testing.OnNode;
 import io.muster.testing.Sim;
@@ -42,6 +43,9 @@ class PublishedEventsTest {
             total += amount;
             pending.add(amount);
             context.publish(new Paid(total));
+            if (amount == Integer.MAX_VALUE) {
+                throw new StackOverflowError();
+            }
             if (amount < 0) {
                 throw new IllegalArgumentException("negative");
             }
@@ -125,6 +129,23 @@ class PublishedEventsTest {
         till.pay(10);
         assertEquals(List.of("missed default", "20", "30"), seen(sim, "n3"));
         assertEquals(List.of("1", "10", "20", "30"), seen(sim, "n1"));
+    }
+
+    @Test
+    void aVoidedWriteIsNeitherPublishedNorPassedToTheBatchHook(Sim sim, @OnNode("n1") Till till) {
+        till.pay(2);
+        MusterException voided = assertThrows(MusterException.class, () -> till.pay(Integer.MAX_VALUE));
+        assertEquals("MUSTER-0404", voided.code());
+        assertTrue(voided.getMessage().contains("Till.pay"), voided::getMessage);
+        Bulk bulk = new Bulk().add(() -> till.pay(7)).add(() -> till.pay(Integer.MAX_VALUE));
+        assertEquals(
+                "MUSTER-0404", assertThrows(MusterException.class, bulk::commit).code());
+        assertEquals(5, till.pay(3));
+        for (String node : sim.nodes()) {
+            assertEquals(List.of("2", "missed default", "missed default", "5"), seen(sim, node));
+            assertEquals(
+                    List.of(List.of(2), List.of(3)), sim.bean(node, Till.class).committed());
+        }
     }
 
     @Test

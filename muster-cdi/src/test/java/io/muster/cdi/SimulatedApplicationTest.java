@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandTimeoutException;
+import io.muster.MusterException;
 import io.muster.testing.MusterTest;
 import io.muster.testing.OnNode;
 import io.muster.testing.Sim;
@@ -116,6 +117,44 @@ class SimulatedApplicationTest {
                 throw new AssertionError("planted");
             }
             return ++taken;
+        }
+    }
+
+    /** Collects text for its hook in an object that Muster cannot reset. */
+    @Replicated
+    public static class Buffered {
+        private final transient StringBuilder pending = new StringBuilder();
+        private int lines;
+
+        @Write
+        public int add(String line) {
+            pending.append(line);
+            if (line.equals("bad")) {
+                throw new StackOverflowError();
+            }
+            return ++lines;
+        }
+
+        @ApplyBatch
+        void flush() {
+            assertEquals(-1, pending.indexOf("bad"));
+            pending.setLength(0);
+        }
+    }
+
+    @Test
+    void aBufferThatCannotBeResetNeedsARestartAfterAVoidedWrite() {
+        try (Sim sim = Sim.open(3, 1, Buffered.class)) {
+            sim.bean("n1", Buffered.class).add("good");
+            assertThrows(
+                    MusterException.class, () -> sim.bean("n1", Buffered.class).add("bad"));
+            sim.advance(Duration.ofSeconds(10));
+            MusterException halted = assertThrows(
+                    MusterException.class, () -> sim.bean("n1", Buffered.class).add("good"));
+            assertTrue(halted.getMessage().contains("Buffered.pending"), halted::getMessage);
+            sim.crash("n1");
+            sim.restart("n1");
+            assertEquals(2, sim.bean("n1", Buffered.class).add("good"));
         }
     }
 

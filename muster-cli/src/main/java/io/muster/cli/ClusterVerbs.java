@@ -154,6 +154,22 @@ class ClusterVerbs extends OfflineVerbs {
                 .adoptState(group, from));
     }
 
+    @Command(
+            name = "void",
+            description = "Voids the write at which a group has stopped, although it may have been answered.")
+    void voidWrite(
+            @Option(
+                            names = "--index",
+                            paramLabel = "INDEX",
+                            required = true,
+                            description = "The index that the status names.")
+                    long index,
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
+                    String group) {
+        output.change("the write at index " + index + " is voided", () -> client().nodeOperations()
+                .voidWrite(group, index));
+    }
+
     @Command(name = "entries", description = "Prints entries of a running node's log, each as a line of JSON.")
     void entries(
             @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable

@@ -29,7 +29,10 @@ public final class Applied {
         KEY_CONFLICT(6),
         /** The log entry ran no command, as with a no-op or configuration entry. */
         NOTHING(7),
-        /** The command was not applied because no version of the application could decode its bytes. */
+        /**
+         * The command was not applied. Either no version of the application could decode its bytes, or it was voided
+         * and the result says why.
+         */
         REJECTED(8),
         /** The entry was skipped, because the group was switching to another release. The call may be repeated. */
         PAUSED(9),

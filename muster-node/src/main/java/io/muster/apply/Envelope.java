@@ -3,6 +3,7 @@ package io.muster.apply;
 import io.muster.CommandId;
 import io.muster.WriteOptions;
 import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
@@ -15,6 +16,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *        then the bytes of the command, to the end; with bit 1 several, see {@link BulkFormat}
  * </pre>
  *
- * <p>A SESSION entry with operation 2 holds a {@link ReleaseEntry} from byte 10 on.
+ * <p>A SESSION entry with operation 2 holds a {@link ReleaseEntry} from byte 10 on, and one with operation 3 a
+ * {@link VoidEntry}.
  *
  * <p>The caller's node creates the envelope without a time; the leader stamps it just before it proposes. The
  * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
@@ -67,6 +70,7 @@ public final class Envelope {
     private static final byte BULK = 2;
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
+    private static final byte VOID = 3;
 
     private Envelope() {}
 
@@ -229,7 +233,9 @@ public final class Envelope {
             }
             case SESSION -> {
                 Payload payload = Payload.wrap(envelope);
-                var unused = isRelease(payload) ? decodeRelease(payload) : decodeSession(payload);
+                var unused = isRelease(payload)
+                        ? decodeRelease(payload)
+                        : isVoid(payload) ? decodeVoid(payload) : decodeSession(payload);
             }
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
@@ -296,13 +302,32 @@ public final class Envelope {
 
     /** Creates the payload of a SESSION log entry that holds a release entry. It has no timestamp yet. */
     public static byte[] release(ReleaseEntry entry) {
-        byte[] body = entry.encode();
+        return operation(RELEASE, entry.encode());
+    }
+
+    /** Creates the payload of a SESSION log entry that voids writes. It has no timestamp yet. */
+    public static byte[] voiding(VoidEntry entry) {
+        Packer out = new Packer();
+        entry.write(out);
+        return operation(VOID, out.toByteArray());
+    }
+
+    private static byte[] operation(byte operation, byte[] body) {
         return ByteBuffer.allocate(SESSION + body.length)
                 .putLong(0)
                 .put(CURRENT)
-                .put(RELEASE)
+                .put(operation)
                 .put(body)
                 .array();
+    }
+
+    /** Returns whether the payload of a SESSION log entry voids writes. */
+    public static boolean isVoid(Payload envelope) {
+        return envelope.size() > FLAGS && envelope.asBuffer().get(FLAGS) == VOID;
+    }
+
+    static VoidEntry decodeVoid(Payload envelope) {
+        return decodeOperation(envelope, VoidEntry::read);
     }
 
     /** Returns whether the payload of a SESSION log entry holds a release entry. */
@@ -316,15 +341,20 @@ public final class Envelope {
      * @throws MalformedEnvelopeException if the envelope is invalid
      */
     public static ReleaseEntry decodeRelease(Payload envelope) {
+        return decodeOperation(envelope, ReleaseEntry::decode);
+    }
+
+    private static <T> T decodeOperation(Payload envelope, Function<Unpacker, T> decoder) {
         head(envelope.asBuffer(), SESSION);
         try {
-            return ReleaseEntry.decode(new Unpacker(envelope.toArray(), SESSION, envelope.size() - SESSION));
+            return decoder.apply(new Unpacker(envelope.toArray(), SESSION, envelope.size() - SESSION));
         } catch (MalformedValueException e) {
             throw new MalformedEnvelopeException(e.getMessage() + "; written by a newer version? upgrade this node");
         }
     }
 
-    static long millis(Payload envelope) {
+    /** Returns the leader's time in the payload of a COMMAND or SESSION log entry. */
+    public static long millis(Payload envelope) {
         return envelope.asBuffer().getLong(TIME);
     }
 

@@ -17,9 +17,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +50,9 @@ public final class ReplicatedState {
     private final CommandHandler handler;
     private final ApplyLimits limits;
     private final ReleaseTracker releases;
+    private final OpenVoids voids = new OpenVoids();
+    private LongFunction<@Nullable VoidDecision> decisions = index -> null;
+    private final CommandRunner runner;
     Sessions sessions;
     IdempotencyKeys keys;
 
@@ -86,6 +89,8 @@ public final class ReplicatedState {
         this.name = group.substring(0, group.indexOf(SUFFIX) < 0 ? group.length() : group.indexOf(SUFFIX));
         this.groupSeed = Fingerprint.of(group);
         this.handler = handler;
+        this.runner = new CommandRunner(handler);
+
         this.sessions = new Sessions(limits);
         this.keys = new IdempotencyKeys(limits);
         this.fingerprint = groupSeed;
@@ -117,6 +122,7 @@ public final class ReplicatedState {
 
     void loadHead(StateFormat.Reader reader) throws IOException {
         reader.optionalSection("release", releases::read);
+        reader.optionalSection("voids", voids::read);
         reader.section("log", log -> {
             String found = log.string();
             if (!found.equals(group)) {
@@ -148,6 +154,7 @@ public final class ReplicatedState {
 
     /** Continues with the deduplication tables of the base of a switch, whose application state the handler holds. */
     void continueFrom(ReplicatedState base, Switch ended, EntryId recovery) {
+        voids.clear();
         sessions = base.sessions;
         keys = base.keys;
         logMillis = base.logMillis;
@@ -163,6 +170,17 @@ public final class ReplicatedState {
         if (recovery.index() > index) {
             postponeExpiry(recovery.term());
         }
+    }
+
+    /** Sets the function that returns the committed decision which begins with the write at an index, if any. */
+    public ReplicatedState decidedBy(LongFunction<@Nullable VoidDecision> known) {
+        decisions = known;
+        return this;
+    }
+
+    /** Makes this state reject all calls, because its last entries must not take effect. */
+    public void halt(String reason) {
+        halted = reason;
     }
 
     /** Returns what this state knows about releases. */
@@ -208,6 +226,7 @@ public final class ReplicatedState {
             throw new IllegalStateException("cannot save the state, halted after " + applied + ": " + halted);
         }
         Consumer<Packer> release = releases.freeze();
+        Consumer<Packer> openVoids = voids.freeze();
         long[] log = {releases.snapshotIndex(applied), logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
         Consumer<Packer> frozenKeys = keys.freeze();
@@ -216,6 +235,9 @@ public final class ReplicatedState {
             StateFormat.Writer out = new StateFormat.Writer(to);
             if (release != null) {
                 out.section("release", release);
+            }
+            if (openVoids != null) {
+                out.section("voids", openVoids);
             }
             out.section("log", section -> {
                 section.string(group);
@@ -251,22 +273,23 @@ public final class ReplicatedState {
         notices = List.of();
         Applied outcome;
         try {
+            voids.requireSkipped(entry, releases);
             Applied skipped = releases.intercept(entry);
             if (skipped != null) {
                 applied = entry.index();
                 return skipped;
             }
+            voids.advance(entry, decisions.apply(entry.index()));
             outcome = switch (entry.kind()) {
                 case COMMAND -> applyCommand(entry);
-                case SESSION -> applySession(entry);
+                case SESSION -> Envelope.isVoid(entry.payload()) ? Applied.unseen(entry) : applySession(entry);
                 case NOOP, CONFIG -> applyInternal(entry);
             };
         } catch (Throwable e) {
             // An Error, such as a lack of memory, is local to this replica. It is not a result, and no later entry may
             // run.
             halted = e.toString();
-            ApplyHaltedException failure = new ApplyHaltedException(entry.index(), halted, null);
-            failure.initCause(e);
+            ApplyHaltedException failure = runner.failure(entry, e);
             throw failure;
         }
         applied = entry.index();
@@ -333,6 +356,13 @@ public final class ReplicatedState {
             sessions.keep(session, sequence, byKey);
             return duplicate(entry, byKey);
         }
+        String voided = voids.reason(entry);
+        if (voided != null) {
+            // The idempotency key stays free, so that the request can be made again once its cause is fixed.
+            Stored failed = new Stored(Applied.Kind.REJECTED, entry.index(), voided.getBytes(StandardCharsets.UTF_8));
+            sessions.keep(session, sequence, failed);
+            return Applied.of(entry.index(), entry.term(), failed);
+        }
         String unknown = releases.unknownPart(command);
         if (unknown != null) {
             // Nothing is stored, so the call can be repeated under its id or key once another release is active.
@@ -340,6 +370,8 @@ public final class ReplicatedState {
             return Applied.of(entry.index(), entry.term(), new Stored(Applied.Kind.UNSUPPORTED, entry.index(), text));
         }
         Stored result = run(entry, command);
+        runner.end();
+
         ran = result.kind() == Applied.Kind.RESULT;
         sessions.keep(session, sequence, result);
         if (key != null) {
@@ -364,31 +396,13 @@ public final class ReplicatedState {
     private Stored run(Entry entry, Envelope.Command command) {
         EntryContext context = new EntryContext(entry.index(), entry.term(), name, groupSeed, logMillis, command.id());
         try {
-            byte[] result = command.bulk() ? runAll(command, context) : handler.apply(command.bytes(), context);
+            byte[] result = runner.run(command, context);
             notices = context.notices();
             return new Stored(Applied.Kind.RESULT, entry.index(), result);
         } catch (CommandRejectedException e) {
             // The message is not stored, because it may differ between builds.
             return new Stored(Applied.Kind.REJECTED, entry.index(), NO_RESULT);
         }
-    }
-
-    /**
-     * Applies the commands of a bulk write in order, and returns their results encoded as one array. All commands use
-     * the same context, because separate contexts for one log entry would repeat the same random numbers and UUIDs.
-     */
-    private byte[] runAll(Envelope.Command bulk, EntryContext context) {
-        List<byte @Nullable []> results = new ArrayList<>();
-        for (byte[] command : bulk.commands()) {
-            int published = context.notices().size();
-            try {
-                results.add(handler.apply(command, context));
-            } catch (CommandRejectedException e) {
-                context.discardNoticesFrom(published);
-                results.add(null);
-            }
-        }
-        return BulkFormat.pack(results);
     }
 
     /**

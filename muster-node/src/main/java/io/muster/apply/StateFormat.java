@@ -122,7 +122,7 @@ final class StateFormat {
         /** Passes the next section to {@code content} if it is called {@code name}, and otherwise consumes nothing. */
         void optionalSection(String name, Consumer<Unpacker> content) throws IOException {
             try {
-                next = in.string();
+                next = next == null ? in.string() : next;
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             } catch (RuntimeException e) {

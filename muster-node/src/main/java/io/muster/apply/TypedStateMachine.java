@@ -267,6 +267,17 @@ public final class TypedStateMachine
     }
 
     @Override
+    public String describe(byte[] command) {
+        try {
+            Object decoded = commands.decode(command);
+            return machine.getClass().getSimpleName() + ".apply("
+                    + (decoded == null ? null : decoded.getClass().getSimpleName()) + ")";
+        } catch (MalformedValueException e) {
+            return CommandHandler.super.describe(command);
+        }
+    }
+
+    @Override
     public @Nullable String showCommand(byte[] command) {
         return Excerpt.ofCommand(commands, commands.decode(command));
     }

@@ -120,6 +120,11 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
     }
 
     @Override
+    public void voidWrite(String group, long index, Duration timeout) {
+        parts.failedWrites().voidWrite(group, index, timeout);
+    }
+
+    @Override
     public Optional<ReleaseStatus> release(String group) {
         parts.table().require(group);
         return parts.releases().status(group);

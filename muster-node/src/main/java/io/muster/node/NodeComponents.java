@@ -16,6 +16,7 @@ import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.release.Releases;
+import io.muster.node.voiding.FailedWrites;
 import io.muster.raft.Status;
 import io.muster.snapshot.SnapshotStore;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ record NodeComponents(
         Runnable release,
         Releases releases,
         BuildsFile builds,
+        FailedWrites failedWrites,
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */

@@ -24,6 +24,7 @@ import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.state.ApplyGate;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.transport.PeerAddress;
@@ -245,6 +246,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             return;
         }
         localGroup.watches().evaluate();
+        ApplyGate gate = localGroup.state().gate();
+        if (gate != null) {
+            gate.observe(now);
+        }
         PublishedStatus seen = localGroup.driver().snapshot();
         if (health.logSpace() == LogSpace.NONE || localGroup.state().isDiverged()) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());

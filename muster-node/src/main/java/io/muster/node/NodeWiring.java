@@ -46,6 +46,7 @@ import io.muster.node.storage.KeptSnapshots;
 import io.muster.node.storage.LogMaintenance;
 import io.muster.node.storage.LogWriter;
 import io.muster.node.storage.NodeStorage;
+import io.muster.node.voiding.FailedWrites;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.transport.Transport;
@@ -93,6 +94,7 @@ final class NodeWiring {
     private final Application application;
     private final Shared shared;
     private final NodeHealth health = new NodeHealth();
+    private final KnownMembers knownMembers = new KnownMembers();
     private final CallLimiter admission;
     private final TickClock clock;
 
@@ -122,9 +124,9 @@ final class NodeWiring {
             PeerAdmission peerAdmission,
             NodeMetadataWriter metadata,
             Consumer<RunningNode> first) {
-        KnownMembers knownMembers = new KnownMembers();
         AddressBook addresses =
                 new AddressBook(knownMembers, config, metadata.current().joins());
+
         NodeContext context =
                 new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, shared.metrics);
         NodeSupervisor supervisor = new NodeSupervisor(
@@ -135,6 +137,7 @@ final class NodeWiring {
         NodeThreads threads = threads(supervisor, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
+        FailedWrites failedWrites = failedWrites(context, loop, storage, supervisor);
         GroupFactory factory = new GroupFactory(
                 ids.size(),
                 clock,
@@ -147,9 +150,11 @@ final class NodeWiring {
                 loop,
                 view,
                 builds,
-                new KeptSnapshots(storage.files(), config.node(), environment.clock()));
+                new KeptSnapshots(storage.files(), config.node(), environment.clock()),
+                failedWrites);
         Map<String, LocalGroup> localGroups = staticGroups(factory, storage, ids);
         GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
+        failedWrites.serve(table);
         NodeComponents parts = new NodeComponents(
                 config,
                 knownMembers,
@@ -166,6 +171,7 @@ final class NodeWiring {
                 storage.release(),
                 new Releases(localGroups, context, loop, storage, shared.requests, shared.host, health),
                 builds,
+                failedWrites,
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
@@ -174,9 +180,7 @@ final class NodeWiring {
         MetricsCollector metrics = new MetricsCollector(parts, transport, context, shared.network);
         RunningNode node =
                 new NodeRuntime(parts, loop, shared.requests, metrics, shared.host, directory, shared.network);
-        loop.requests().offer(new Request.Run(() -> first.accept(node)));
-        launch(threads, knownMembers, storage);
-        parts.releases().start();
+        launch(parts, loop, storage, () -> first.accept(node));
         return node;
     }
 
@@ -199,6 +203,22 @@ final class NodeWiring {
         return localGroups;
     }
 
+    private FailedWrites failedWrites(
+            NodeContext context, NodeLoop loop, NodeStorage storage, NodeSupervisor supervisor) {
+        return new FailedWrites(
+                new FailedWrites.Node(
+                        context,
+                        loop,
+                        shared.requests,
+                        shared.host,
+                        storage.snapshots(),
+                        shared.events,
+                        health,
+                        environment.clock(),
+                        failure -> supervisor.fail(NodeHealth.Part.APPLIER, failure)),
+                storage.files());
+    }
+
     private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {
         RequestRouter router = new RequestRouter(
                 context,
@@ -210,7 +230,8 @@ final class NodeWiring {
         return router;
     }
 
-    private void launch(NodeThreads threads, KnownMembers knownMembers, NodeStorage storage) {
+    private void launch(NodeComponents parts, NodeLoop loop, NodeStorage storage, Runnable first) {
+        loop.requests().offer(new Request.Run(first));
         shared.network.warnAboutPeers(names(knownMembers));
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
@@ -219,12 +240,13 @@ final class NodeWiring {
         }
         health.security(shared.network::warning);
         health.running();
-        threads.start();
+        parts.threads().start();
         LOG.log(
                 Level.INFO,
                 () -> "node " + config.node().id() + " of cluster "
                         + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
                         + names(knownMembers));
+        parts.releases().start();
     }
 
     private @Nullable GroupReconciler reconciler(GroupFactory factory, GroupTable table, NodeStorage storage) {

@@ -62,4 +62,7 @@ public interface ApplicationCode {
      * @param notifies whether commands were among them, and the application has not been told so for a second
      */
     void passed(long index, boolean notifies);
+
+    /** Drops what the commands since the last batch hook have prepared for it, because their batch has failed. */
+    default void discardBatch() {}
 }

@@ -28,6 +28,8 @@ import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
+import io.muster.apply.WriteFailedException;
+import io.muster.node.call.VoidedWriteException;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
 import java.time.Duration;
@@ -81,6 +83,8 @@ class ErrorAnswerTest {
                 new Case(504, new ServiceException("MUSTER-0801", ServiceException.Reason.UNKNOWN, "no")),
                 new Case(500, new BackupException(BackupException.Reason.DAMAGED, "no", null)),
                 new Case(503, new ApplyHaltedException(7, "an Error", ID)),
+                new Case(503, new WriteFailedException(7, "an Error", null, null)),
+                new Case(500, new VoidedWriteException(VoidedWriteException.VOIDED, "an Error", ID)),
                 new Case(500, new DeploymentRejectedException(List.of("MUSTER-1001 X: is final"))));
     }
 

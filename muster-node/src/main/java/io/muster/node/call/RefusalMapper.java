@@ -12,7 +12,9 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.StorageException;
 import io.muster.raft.Refusal;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +65,19 @@ public final class RefusalMapper {
     }
 
     /**
-     * Returns the exception for a write whose bytes are malformed, so that no version of the software could decode them
-     * as a command.
+     * Returns the exception for a write that was voided for a reason, or that is malformed if the reason is empty.
      */
+    public static MusterException rejected(byte[] reason, @Nullable CommandId id) {
+        if (reason.length > 0) {
+            return new VoidedWriteException(
+                    VoidedWriteException.VOIDED,
+                    "the write was voided and has no effect: " + new String(reason, StandardCharsets.UTF_8),
+                    id);
+        }
+        return noCommand(id);
+    }
+
+    /** Returns the exception for a write whose bytes no version of the software could decode as a command. */
     public static CommandRejectedException noCommand(@Nullable CommandId id) {
         return new CommandRejectedException(
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
@@ -97,6 +109,12 @@ public final class RefusalMapper {
 
     private static MusterException parse(String text, String who, @Nullable CommandId id, Duration election) {
         String message = who + text;
+        for (String code : List.of(VoidedWriteException.VOIDED, VoidedWriteException.REPEATED)) {
+            if (text.startsWith(code)) {
+                return new VoidedWriteException(
+                        code, text.substring(code.length()).strip(), id);
+            }
+        }
         if (text.startsWith(OverloadedException.CODE)) {
             return new OverloadedException(message, SOON, id);
         }

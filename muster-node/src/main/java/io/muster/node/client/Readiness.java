@@ -9,6 +9,7 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
@@ -95,6 +96,11 @@ public final class Readiness {
             return awaitsRelease(seen)
                     ? null
                     : noQuorum(seen.status().membership().electorate());
+        }
+        ApplyGate gate = state.gate();
+        String stopped = gate == null ? null : gate.unready();
+        if (stopped != null) {
+            return Reason.of(stopped);
         }
         if (!seen.recovered()) {
             return new Reason(

@@ -17,6 +17,7 @@ import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
@@ -208,6 +209,8 @@ public final class StatusView {
         String warning = divergence == null ? node.warning() : divergence;
         String release = state instanceof ReleasedState released ? released.warning() : null;
         warning = joined(warning, release);
+        ApplyGate gate = state.gate();
+        warning = joined(warning, gate == null ? null : gate.warning());
         DivergenceDetector detector = state.detector();
         if (detector != null) {
             warning = joined(warning, detector.replay().warning());

@@ -22,6 +22,7 @@ public final class NodeMetrics {
     private final LongAdder readFailures = new LongAdder();
     private final LongAdder divergences = new LongAdder();
     private final LongAdder divergenceRepairs = new LongAdder();
+    private final LongAdder stops = new LongAdder();
     private final LongAdder elections = new LongAdder();
     private final LongAdder leaderChanges = new LongAdder();
     private final LongAdder batches = new LongAdder();
@@ -94,6 +95,10 @@ public final class NodeMetrics {
         divergenceRepairs.increment();
     }
 
+    public void stopped() {
+        stops.increment();
+    }
+
     public void election() {
         elections.increment();
     }
@@ -148,6 +153,7 @@ public final class NodeMetrics {
         values.put("muster_read_failures_total", readFailures.sum());
         values.put("muster_divergences_total", divergences.sum());
         values.put("muster_divergence_repairs_total", divergenceRepairs.sum());
+        values.put("muster_apply_stops_total", stops.sum());
         values.put("muster_raft_elections_total", elections.sum());
         values.put("muster_raft_leader_changes_total", leaderChanges.sum());
         values.put("muster_apply_batches_total", batches.sum());

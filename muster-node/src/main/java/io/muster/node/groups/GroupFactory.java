@@ -25,6 +25,7 @@ import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
@@ -63,7 +64,8 @@ public record GroupFactory(
         NodeLoop loop,
         StatusView view,
         BuildsFile builds,
-        KeptSnapshots kept) {
+        KeptSnapshots kept,
+        ApplyGate.Recovery recovery) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -82,8 +84,7 @@ public record GroupFactory(
         GroupStateMachine state =
                 stateless ? new WitnessState(name) : replicaState(unique, id, handler, waiting, restored);
         if (!stateless) {
-            EntryId stored = restored.terms().last();
-            handler.opened(stored.index(), stored.term());
+            open(name, id, state, restored.terms().last());
         }
         AtomicReference<@Nullable GroupDriver> made = new AtomicReference<>();
         if (!stateless && environment.comparesReplicas()) {
@@ -133,6 +134,18 @@ public record GroupFactory(
         handle.localWhile(driver.placement()::holds);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
+    }
+
+    /** Tells the handler where the stored log ends, and gives a gate to a group of the application. */
+    private void open(String name, int id, GroupStateMachine state, EntryId stored) {
+        CommandHandler handler = state.handler();
+        handler.opened(stored.index(), stored.term());
+        if (!name.startsWith("muster-")
+                && (ApplicationBuild.of(handler) != null || ApplicationCode.of(handler) != null)) {
+            ApplyGate gate = new ApplyGate(stored, handler, environment::nanoTime);
+            gate.open(name, id, recovery);
+            state.guardWith(gate);
+        }
     }
 
     private GroupStateMachine replicaState(

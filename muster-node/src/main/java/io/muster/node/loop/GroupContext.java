@@ -6,6 +6,7 @@ import io.muster.node.call.WriteGate;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
@@ -42,12 +43,14 @@ public record GroupContext(
      * that cannot apply it.
      */
     CommandCompatibility compatibility(Supplier<Membership> members, @Nullable MemberSchemas schemas) {
+        ApplyGate applyGate = state.gate();
         return new CommandCompatibility(
                 node,
                 state.handler(),
                 new BulkCompatibility(node, members, state::hasAppliedBulk),
                 state instanceof WriteGate gate ? gate : WriteGate.OPEN,
-                schemas);
+                schemas,
+                applyGate == null ? null : applyGate.repeats());
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

@@ -229,6 +229,10 @@ public final class GroupDriver {
         return proposals.collects();
     }
 
+    boolean hasUnappendedProposals() {
+        return proposals.batched() > 0;
+    }
+
     public ReadLeases readLeases() {
         return readLeases;
     }

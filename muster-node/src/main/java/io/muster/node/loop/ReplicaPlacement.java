@@ -4,7 +4,7 @@ import io.muster.GroupException;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReadAccess;
 import io.muster.node.write.WriteRouter;
 import io.muster.raft.Effect;
 import io.muster.raft.EntryId;
@@ -85,7 +85,7 @@ public final class ReplicaPlacement {
 
     /** Returns the exception for a call that needs a local replica when there is none. */
     public GroupException notHere() {
-        return GroupStateMachine.notHere(group.name());
+        return ReadAccess.notHere(group.name());
     }
 
     /**

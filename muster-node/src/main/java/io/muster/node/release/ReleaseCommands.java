@@ -102,8 +102,10 @@ public final class ReleaseCommands {
             throw refused("call a node that runs the next release, " + ReleaseLedger.name(pending.target()));
         }
         SnapshotMark from = group.newestSnapshot();
-        List<Entry> entries = read(from == null ? 1 : from.last().index() + 1, pending.seal() - 1);
-        SortedMap<String, Long> writes = count(entries);
+        List<Entry> entries =
+                read(from == null ? 1 : from.last().index() + 1, group.state().applied());
+        SortedMap<String, Long> writes = count(
+                entries.stream().filter(each -> each.index() < pending.seal()).toList());
         if (!dryRun) {
             List<Payload> base =
                     result("the writes were not replayed", group.tasks().baseOfReplay(pending.seal(), from, entries));

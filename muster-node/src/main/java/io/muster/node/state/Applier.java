@@ -1,6 +1,7 @@
 package io.muster.node.state;
 
 import io.muster.apply.Applied;
+import io.muster.apply.WriteFailedException;
 import io.muster.codec.Losses;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Slow user code blocks only this thread, never a heartbeat. {@link ApplierPool} assigns groups to appliers.
  *
- * <p>An {@code Error} in user code halts the node; an entry is never skipped.
+ * <p>An {@code Error} in a write stops its group if that has an {@link ApplyGate}, and otherwise halts the node. An
+ * applier never skips an entry on its own.
  */
 @ConfinedTo("apply")
 public final class Applier implements Duty {
@@ -68,6 +71,7 @@ public final class Applier implements Duty {
     private final SnapshotScheduler snapshots;
     private final DivergenceChecks checks;
     private final Captures captures;
+    private final StoppedTasks stopped = new StoppedTasks();
     private final ApplyProgress applyProgress;
     private final Consumer<ApplyTask> onTask = this::execute;
     private final Runnable drain = this::drainTasks;
@@ -138,8 +142,14 @@ public final class Applier implements Duty {
             }
             case ApplyTask.Snapshot request -> captures.add(request, now);
             case ApplyTask.Restore restore -> restore(restore);
+            case ApplyTask.Resume resume -> resume(resume);
             case ApplyTask.Run run -> run.step.accept(applyProgress);
             case ApplyTask.Forget gone -> {
+                stopped.take(gone.group);
+                ApplyGate gate = gone.state.gate();
+                if (gate != null) {
+                    gate.onDeleted();
+                }
                 if (gone.emptied != null) {
                     gone.state.empty();
                 }
@@ -157,21 +167,67 @@ public final class Applier implements Duty {
         int size = task.entries.size();
         for (int from = 0, to; from < size; from = to) {
             long first = task.entries.get(from).index();
-            to = from + 1 + (int) Math.min(size - from - 1L, captures.advance(task.group, first, now) - first);
+            int admitted = stopped.holds(task.group) ? 0 : admitted(task.state, task.entries.subList(from, size));
+            if (admitted == 0) {
+                stopped.add(task.slice(from, size));
+                return;
+            }
+            to = from + 1 + (int) Math.min(admitted - 1L, captures.advance(task.group, first, now) - first);
             ApplyTask.Entries part = to - from == size ? task : task.slice(from, to);
-            if (apply(part)) {
-                snapshots.applied(part, now);
+            try {
+                if (apply(part)) {
+                    snapshots.applied(part, now);
+                }
+            } catch (WriteFailedException e) {
+                if (!task.state.isDirty()) {
+                    throw e;
+                }
+                stopped.add(task.slice(from, size));
+                return;
             }
         }
     }
 
+    /**
+     * Returns how many entries to apply at once. With a gate it is one batch, which takes effect whole or not at all.
+     */
+    private static int admitted(GroupStateMachine state, List<Entry> entries) {
+        ApplyGate gate = state.gate();
+        int covered = state.restored().covered(entries);
+        if (gate == null || covered > 0) {
+            return gate == null ? entries.size() : covered;
+        }
+        int admitted = gate.admitted(entries.subList(0, StateReplay.endOfBatch(entries, 0)));
+        if (admitted == 0) {
+            gate.onHeld(entries.getFirst(), state.members());
+        }
+        return admitted;
+    }
+
+    private void resume(ApplyTask.Resume task) {
+        if (task.mark != null && task.mark.last().index() > task.state.applied()) {
+            load(task.group, task.state, task.mark);
+        }
+        Objects.requireNonNull(task.state.gate()).resume();
+        stopped.take(task.group).forEach(this::applyAndCapture);
+        if (task.saves) {
+            snapshots.force(task.group);
+        }
+    }
+
+    private void load(int group, GroupStateMachine state, SnapshotMark mark) {
+        restore(group, state, mark);
+        snapshots.restored(group, state, mark, now);
+        captures.installed(group);
+    }
+
     private void restore(ApplyTask.Restore task) {
         long wanted = task.mark.last().index();
-        if (!task.state.covers(wanted)) {
-            restore(task.group, task.state, task.mark);
-            snapshots.restored(task.group, task.state, task.mark, now);
-            captures.installed(task.group);
+        if (!task.state.restored().covers(wanted)) {
+            load(task.group, task.state, task.mark);
         }
+        // The snapshot includes the entries of a stopped group, whose callers must still be told.
+        stopped.take(task.group).forEach(this::applyAndCapture);
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
     }
 
@@ -206,9 +262,7 @@ public final class Applier implements Duty {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (!mark.equals(wanted)) {
-            state.skipTo(mark);
-        }
+        state.restored().endAt(mark.last().index());
     }
 
     /**
@@ -216,7 +270,7 @@ public final class Applier implements Duty {
      * Returns false if nothing was applied because a restored snapshot already includes all of the entries.
      */
     private boolean apply(ApplyTask.Entries task) {
-        int covered = task.state.covered(task.entries);
+        int covered = task.state.restored().covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
         long began = applyProgress.now();
         Applied[] results = applyAndObserve(task.state, fresh);

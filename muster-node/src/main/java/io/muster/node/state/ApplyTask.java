@@ -62,6 +62,21 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
+    /** A request to go on with a group that a failed write has stopped, as far as its gate allows. */
+    public static final class Resume extends ApplyTask {
+        /** A stored snapshot to restore first, or null. */
+        final @Nullable SnapshotMark mark;
+
+        /** Whether to take a snapshot soon, which shortens the next rebuild. */
+        final boolean saves;
+
+        public Resume(int group, GroupStateMachine state, @Nullable SnapshotMark mark, boolean saves) {
+            super(group, state);
+            this.mark = mark;
+            this.saves = saves;
+        }
+    }
+
     /** A request to discard a group's state, because the group was deleted or this node drops its replica. */
     public static final class Forget extends ApplyTask {
         /**

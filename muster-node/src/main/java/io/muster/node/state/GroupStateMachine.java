@@ -1,13 +1,12 @@
 package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
-import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus.Phase;
-import io.muster.GroupException;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.WriteFailedException;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
@@ -20,6 +19,7 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Invariant;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.ApplicationCode;
 import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
@@ -30,7 +30,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The applier holds the lock exclusively and readers share it, so a bean may use a plain {@code HashMap}.
  */
 public sealed class GroupStateMachine implements ComparedState permits WitnessState, ReleasedState {
-    private static final int BATCH_ENTRIES = 1024;
 
     private final StateLock lock = new StateLock();
     private final String group;
@@ -54,12 +52,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     // The id of the last applied entry. Applier only.
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
-    private long skippedTo;
+    private final RestoredRange restoredRange = new RestoredRange();
     // The lowest applied index at which reads are allowed: the index at which this node last dropped its replica. A
     // pending read may already have been confirmed for that index, and must not see an older state.
     private long readableFrom;
     private final ApplyTracer tracer = new ApplyTracer();
     private @Nullable DivergenceDetector detector;
+    private @Nullable ApplyGate gate;
     // Why the state is unusable after a failed apply or restore; null otherwise.
     private @Nullable String unusableReason;
     private volatile long applied;
@@ -91,26 +90,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** Skips the queued log entries that the just-restored snapshot {@code to} already includes. */
-    void skipTo(SnapshotMark to) {
-        skippedTo = to.last().index();
-    }
-
-    /**
-     * Returns whether the entry at {@code index} must be skipped because a restored snapshot already includes it. This
-     * happens if the snapshot was newer than the one requested. Call only on the thread that applies entries.
-     */
-    boolean covers(long index) {
-        return index <= skippedTo;
-    }
-
-    /**
-     * Returns how many entries at the start of the list must be skipped because a restored snapshot already includes
-     * them. This happens if the snapshot was newer than requested. Call only on the thread that applies entries.
-     */
-    int covered(List<Entry> entries) {
-        long first = entries.getFirst().index();
-        return (int) Math.min(entries.size(), Math.max(0, skippedTo + 1 - first));
+    RestoredRange restored() {
+        return restoredRange;
     }
 
     /**
@@ -136,13 +117,25 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     public Applied[] apply(List<Entry> entries, Runnable onProgress) {
         Applied[] results = new Applied[entries.size()];
         for (int from = 0, to; from < results.length; from = to) {
-            to = endOfBatch(entries, from);
+            to = StateReplay.endOfBatch(entries, from);
+            EntryId before = last;
+            Payload membersBefore = members;
             LockedSection section = LockedSection.enter();
             lock.lockWrite();
             try {
+                if (gate != null) {
+                    if (applied == 0) {
+                        loader.rememberInitialIfPossible();
+                    }
+                    gate.beginBatch();
+                }
+
                 for (int i = from; i < to; i++) {
                     onProgress.run();
                     Entry entry = entries.get(i);
+                    if (gate != null) {
+                        gate.beginEntry(entry);
+                    }
                     results[i] = tracer.apply(state, entry);
                     // Batches differ between replicas, so no command may see an interrupt left by another.
                     Thread.interrupted();
@@ -154,10 +147,19 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     }
                     onApplied(entry);
                 }
+                if (gate != null) {
+                    gate.endBatch(entries.subList(from, to), state.releases().isReplica());
+                }
                 endBatch(entries.get(from), entries.get(to - 1));
                 publish();
             } catch (RuntimeException | Error e) {
-                unusableReason = e.toString();
+                if (gate != null && e instanceof WriteFailedException failure) {
+                    last = before;
+                    members = membersBefore;
+                    discardBatch(gate, entries, failure);
+                } else {
+                    unusableReason = e.toString();
+                }
                 throw e;
             } finally {
                 lock.unlockWrite();
@@ -169,17 +171,52 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return results;
     }
 
-    /**
-     * Returns the exclusive end position of the batch of entries that starts at {@code from}. A batch ends at a change
-     * of term or at its maximum size.
-     */
-    private static int endOfBatch(List<Entry> entries, int from) {
-        int limit = Math.min(entries.size(), from + BATCH_ENTRIES);
-        int to = from + 1;
-        while (to < limit && entries.get(to).term() == entries.get(from).term()) {
-            to++;
+    /** Drops what a failed batch has prepared. The handler stays dirty until it is loaded again. */
+    private void discardBatch(ApplyGate guard, List<Entry> entries, WriteFailedException failure) {
+        state.halt(failure.detail());
+        published.clear();
+        ApplicationCode code = ApplicationCode.of(handler);
+        if (code != null) {
+            code.discardBatch();
         }
-        return to;
+        guard.onFailed(entries.get((int) (failure.index() - entries.getFirst().index())), applied, members, failure);
+    }
+
+    /** Lets a write that fails stop this group instead of the node. Call before the first entry is applied. */
+    public void guardWith(ApplyGate guard) {
+        gate = guard;
+        loader.decidedBy(guard::decision);
+    }
+
+    /** Returns the gate, or null if a write that fails halts the node. */
+    public @Nullable ApplyGate gate() {
+        return gate;
+    }
+
+    /** Returns whether the handler holds a part of a failed write, so that it must not be read or saved. */
+    public boolean isDirty() {
+        return gate != null && gate.isDirty();
+    }
+
+    @Override
+    public boolean isComparable() {
+        return !isDirty();
+    }
+
+    StateLoader loader() {
+        return loader;
+    }
+
+    /** Publishes a state that was loaded or rebuilt up to the last entry. Call under the exclusive lock. */
+    void replace(ReplicatedState loaded) {
+        state = loaded;
+        if (detector != null) {
+            detector.onRestored(state.logMillis());
+        }
+        if (gate != null) {
+            gate.onClean(state.applied(), state.releases().isReplica());
+        }
+        publish();
     }
 
     /** Called under the exclusive lock after each entry. */
@@ -198,14 +235,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     void endBatch(Entry first, Entry end) {
-        try {
-            handler.batchApplied(first.index(), end.index(), end.term());
-        } catch (Throwable e) {
-            ApplyHaltedException halted = new ApplyHaltedException(end.index(), "the batch hook threw " + e, null);
-            halted.initCause(e);
-            throw halted;
-        }
-        Thread.interrupted();
+        StateReplay.callBatchHook(handler, first, end);
     }
 
     /** Returns whether the group has ever applied a bulk write, which is a log entry with several commands. */
@@ -291,13 +321,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                         + " holds the state after entry " + restored.applied());
             }
             Thread.interrupted();
-            state = restored;
             last = mark.last();
             members = mark.members();
-            if (detector != null) {
-                detector.onRestored(state.logMillis());
-            }
-            publish();
+            replace(restored);
         } catch (IOException | RuntimeException | Error e) {
             unusableReason = e.toString();
             throw e;
@@ -306,12 +332,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             section.leave();
         }
         notices.reset(applied);
-    }
-
-    /** Creates the exception for a call that needs a local replica of a group that only other nodes hold. */
-    public static GroupException notHere(String group) {
-        return new GroupException(
-                GroupException.Reason.NOT_HERE, group, "this node holds no replica: call a node that does", null);
     }
 
     /**
@@ -326,15 +346,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     void empty() {
         lock.lockWrite();
         try {
-            state = loader.loadInitial();
+            ReplicatedState initial = loader.loadInitial();
             readableFrom = Math.max(readableFrom, applied);
             last = EntryId.ZERO;
             members = Payload.EMPTY;
-            skippedTo = 0;
-            if (detector != null) {
-                detector.onRestored(0);
-            }
-            publish();
+            restoredRange.endAt(0);
+            replace(initial);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -351,17 +368,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
-        try {
-            if (!lock.lockRead(nanos)) {
-                String why = nanos > 0
-                        ? "a command is being applied and does not end"
-                        : "its time ran out before the query could begin";
-                throw new ReadTimeoutException(why + "; index " + applied + " is the last one that is applied");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
-        }
+        ReadAccess.acquire(this, notices.environment(), nanos);
         LockedSection section = LockedSection.enter();
         try {
             if (unusableReason != null) {
@@ -369,7 +376,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             }
             checkReadable();
             if (applied < readableFrom) {
-                throw notHere(group);
+                throw ReadAccess.notHere(group);
             }
             if (isDiverged()) {
                 throw new NotReadyException(Phase.RECOVERING, String.valueOf(divergence()), null);
@@ -418,17 +425,14 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return sessions;
     }
 
-    /**
-     * Returns a hash of the state and the applied log index at which it was computed. While entries are being applied,
-     * returns the previously computed hash instead of waiting.
-     */
+    /** Returns a hash of the state. While entries are being applied, returns the previous hash instead of waiting. */
     public Digest digest() {
         Digest known = digest;
         if (known.index == applied || !lock.tryLockRead()) {
             return known;
         }
         try {
-            Digest fresh = new Digest(state.applied(), state.digest());
+            Digest fresh = isDirty() ? known : new Digest(state.applied(), state.digest());
             digest = fresh;
             return fresh;
         } finally {
@@ -471,19 +475,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         lock.lockWrite();
         try {
             ReplicatedState repaired = loader.load(mark(), snapshot);
-            for (int from = 0, to; from < later.size(); from = to) {
-                to = endOfBatch(later, from);
-                later.subList(from, to).forEach(repaired::apply);
-                endBatch(later.get(from), later.get(to - 1));
-            }
+            StateReplay.apply(repaired, handler, later);
             Invariant.check(
                     repaired.applied() == last.index(),
                     "S5",
                     () -> "the repair of group " + group + " ended at " + repaired.applied() + ", not at " + last);
-            state = repaired;
-            digest = new Digest(state.applied(), state.digest());
-            Objects.requireNonNull(detector).onRestored(state.logMillis());
-            publish();
+            digest = new Digest(repaired.applied(), repaired.digest());
+            replace(repaired);
         } catch (IOException | RuntimeException | Error e) {
             unusableReason = e.toString();
             throw e;

@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import io.muster.CallInterruptedException;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.VoidDecision;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Entry;
@@ -17,6 +18,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +107,7 @@ public record ReleaseTasks(
      * Makes a base by applying entries of another release with this standby's code.
      *
      * @param from the snapshot to begin with, or null if the entries begin at index 1
+     * @param entries the entries to apply; those after the seal only tell which writes are voided
      */
     public CompletableFuture<List<Payload>> baseOfReplay(long seal, @Nullable SnapshotMark from, List<Entry> entries) {
         return submit(exclusively(progress -> {
@@ -110,7 +115,12 @@ public record ReleaseTasks(
             if (!state.tracker().isHandlerFree()) {
                 throw new IllegalStateException("the switch has got its base meanwhile");
             }
-            ReplicatedState replay = state.state().sibling();
+            Map<Long, VoidDecision> decisions = new TreeMap<>();
+            entries.stream()
+                    .map(VoidDecision::of)
+                    .filter(Objects::nonNull)
+                    .forEach(each -> decisions.put(each.content().first(), each));
+            ReplicatedState replay = state.state().sibling().decidedBy(decisions::get);
             replay.releases().standInForAll();
             if (from != null) {
                 try (SnapshotReader reader = open(from)) {
@@ -119,7 +129,9 @@ public record ReleaseTasks(
             }
             for (Entry entry : entries) {
                 progress.recordProgress();
-                replay.apply(entry);
+                if (entry.index() < seal) {
+                    replay.apply(entry);
+                }
             }
             Trial loaded = replay.releases().trial();
             String problem = loaded == null

@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import io.muster.apply.Applied;
 import io.muster.apply.ReleaseTracker;
+import io.muster.apply.ReplicatedState;
 import io.muster.node.call.WriteGate;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NoticeHub;
@@ -176,6 +177,13 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     }
 
     @Override
+    void replace(ReplicatedState loaded) {
+        // A batch that was discarded may have passed a seal.
+        atSeal = loaded.releases().ledger().pending() == null ? null : atSeal;
+        super.replace(loaded);
+    }
+
+    @Override
     void endBatch(Entry first, Entry end) {
         if (tracker().isReplica() && tracker().loadedBase() == null) {
             super.endBatch(first, end);
@@ -193,6 +201,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     @Override
     @SuppressWarnings("ReferenceEquality") // Runs for every batch; these objects are replaced when they change.
     void publish() {
+        if (isDirty()) {
+            return;
+        }
         ReleaseTracker tracker = tracker();
         lastCommand = tracker.lastCommand();
         ReleaseView old = view;
@@ -236,7 +247,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     @Override
     public boolean isComparable() {
-        return tracker().isReplica() && tracker().ledger().pending() == null;
+        return super.isComparable()
+                && tracker().isReplica()
+                && tracker().ledger().pending() == null;
     }
 
     /** During a switch the state is that of the seal. The chunks after it must stay in the log. */
@@ -261,7 +274,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     /** Returns the header for a snapshot of a stopped replica, or null if it must not take one. */
     public @Nullable SnapshotMark markAtStop() {
-        return view.replica() && view.base() == null && !isDiverged() && applied() > 0 ? mark() : null;
+        return view.replica() && view.base() == null && !isDiverged() && !isDirty() && applied() > 0 ? mark() : null;
     }
 
     public @Nullable String unready(boolean quorum) {

@@ -103,7 +103,7 @@ public final class SnapshotScheduler {
          * replaced before any peer had time to download it.
          */
         private boolean isBusy(long now) {
-            return progress.underway || now - progress.endedAt < progress.endedAt - since;
+            return state.isDirty() || progress.underway || now - progress.endedAt < progress.endedAt - since;
         }
     }
 

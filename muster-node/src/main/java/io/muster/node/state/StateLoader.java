@@ -4,6 +4,7 @@ import io.muster.ApplyHaltedException;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.VoidDecision;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;
@@ -13,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Loads a group's state from a snapshot or from its initial value. The caller must hold the write lock to load. */
@@ -20,7 +22,8 @@ final class StateLoader {
     private final String group;
     private final CommandHandler handler;
     private final @Nullable LocalRelease release;
-    private byte[] initial = {};
+    private byte @Nullable [] initial;
+    private LongFunction<@Nullable VoidDecision> decisions = index -> null;
 
     StateLoader(String group, CommandHandler handler, @Nullable LocalRelease release) {
         this.release = release;
@@ -47,13 +50,34 @@ final class StateLoader {
      * with no applied entries.
      */
     ReplicatedState loadInitial() throws IOException {
+        if (initial == null) {
+            throw new IllegalStateException("the state cannot be saved, so it cannot be reset");
+        }
         handler.load(new ByteArrayInputStream(initial));
         return blank();
     }
 
     /** Returns a replicated state with no applied entries, and leaves the application's state as it is. */
     ReplicatedState blank() {
-        return new ReplicatedState(group, handler, ApplyLimits.DEFAULT, release);
+        return new ReplicatedState(group, handler, ApplyLimits.DEFAULT, release)
+                .decidedBy(index -> decisions.apply(index));
+    }
+
+    /** Makes all states of this loader skip the writes that the given decisions void. */
+    void decidedBy(LongFunction<@Nullable VoidDecision> known) {
+        decisions = known;
+    }
+
+    /** Keeps the initial state for a rebuild before the first snapshot, if it can be saved. */
+    void rememberInitialIfPossible() {
+        try {
+            if (initial == null && handler.unsavable() == null) {
+                rememberInitial();
+            }
+        } catch (RuntimeException e) {
+            // The first snapshot reports the same failure.
+            initial = null;
+        }
     }
 
     /**

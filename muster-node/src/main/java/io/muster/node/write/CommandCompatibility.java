@@ -7,6 +7,7 @@ import io.muster.NotReadyException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RepeatedWrites;
 import io.muster.node.call.WriteGate;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
@@ -32,9 +33,10 @@ public final class CommandCompatibility {
     private final BulkCompatibility bulk;
     private final WriteGate gate;
     private final @Nullable MemberSchemas schemas;
+    private final @Nullable RepeatedWrites repeats;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
-        this(node, handler, bulk, WriteGate.OPEN, null);
+        this(node, handler, bulk, WriteGate.OPEN, null, null);
     }
 
     public CommandCompatibility(
@@ -42,7 +44,9 @@ public final class CommandCompatibility {
             CommandHandler handler,
             BulkCompatibility bulk,
             WriteGate gate,
-            @Nullable MemberSchemas schemas) {
+            @Nullable MemberSchemas schemas,
+            @Nullable RepeatedWrites repeats) {
+        this.repeats = repeats;
         this.schemas = schemas;
         this.gate = gate;
         this.node = node;
@@ -56,6 +60,10 @@ public final class CommandCompatibility {
      */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
+        MusterException repeated = repeats == null ? null : repeats.refusal(id, envelope);
+        if (repeated != null) {
+            return repeated;
+        }
         MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
         if (ofBulk != null || gate.hasActiveRelease()) {

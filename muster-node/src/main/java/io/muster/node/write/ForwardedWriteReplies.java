@@ -48,7 +48,11 @@ public final class ForwardedWriteReplies {
             case SESSION_UNKNOWN -> reply(call, Call.Reply.REFUSED, 0, text(NO_SESSION));
             case KEY_CONFLICT -> reply(call, Call.Reply.REFUSED, 0, text(CONFLICT));
             case REJECTED ->
-                reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(RefusalMapper.noCommand(null))));
+                reply(
+                        call,
+                        Call.Reply.REFUSED,
+                        0,
+                        text(RefusalMapper.text(RefusalMapper.rejected(result.result(), null))));
             case PAUSED, UNSUPPORTED ->
                 reply(
                         call,
@@ -96,6 +100,9 @@ public final class ForwardedWriteReplies {
 
     private @Nullable MusterException refusal(Call.Propose propose, long now) {
         boolean command = propose.entryKind() == EntryKind.COMMAND.code();
+        if (!command && Envelope.isVoid(propose.payload())) {
+            return null;
+        }
         if (!command && Envelope.isRelease(propose.payload())) {
             // The chunks of a base must not fill the disk, and the entry that aborts their switch must pass.
             return propose.payload().size() > RELEASE_ENTRY_BYTES ? placement.full(null, now) : null;

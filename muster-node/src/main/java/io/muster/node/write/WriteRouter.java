@@ -11,6 +11,7 @@ import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.VoidedWriteException;
 import io.muster.node.call.WriteCall;
 import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
@@ -252,6 +253,7 @@ public final class WriteRouter {
         }
         if (CommandCompatibility.isVersionRefusal(refusal)
                 || refusal instanceof CommandRejectedException
+                || refusal instanceof VoidedWriteException
                 || (refusal instanceof OverloadedException && failsFast(call))) {
             fail(call, failures.finalFailure(call), now);
         } else {
@@ -281,7 +283,7 @@ public final class WriteRouter {
             case SESSION_UNKNOWN -> sessionUnknown(call, now);
             case STALE -> stale(call, "is no longer kept", now);
             case KEY_CONFLICT -> conflict(call, now);
-            case REJECTED -> fail(call, RefusalMapper.noCommand(call.id), now);
+            case REJECTED -> fail(call, RefusalMapper.rejected(result.result(), call.id), now);
             case PAUSED, UNSUPPORTED -> refused(call, CommandCompatibility.skipped(result, call.id), now);
             case NOTHING -> lost(call, now);
         }
@@ -354,6 +356,9 @@ public final class WriteRouter {
             sessionUnknown(call, now);
         } else if (text.startsWith(IdempotencyConflictException.CODE)) {
             conflict(call, now);
+        } else if (text.startsWith(VoidedWriteException.VOIDED)) {
+            // This is the stored result of the command id, so it holds for earlier attempts too.
+            fail(call, RefusalMapper.parse(text, call.id, election), now);
         } else {
             refused(call, RefusalMapper.parse(text, call.id, election), now);
         }

@@ -31,6 +31,11 @@ public final class NodeOperations {
         endpoints.post("state/adopt", "group", group, "id", id);
     }
 
+    /** Calls {@link Administration#voidWrite} for a group, or for the main group with null. */
+    public void voidWrite(@Nullable String group, long index) {
+        endpoints.post("write/void", "group", group, "index", index);
+    }
+
     /** Calls {@link Administration#log} for a group, or for the main group with null. */
     public Administration.LogPage log(@Nullable String group, long from, int limit) {
         Map<?, ?> page = endpoints.get(Map.class, "log", "group", group, "from", from, "limit", limit);

@@ -1,5 +1,6 @@
 package io.muster.testing.host;
 
+import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.raft.InvariantViolation;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ final class ReplicaComparison {
     private final Map<CommandId, Long> executed = new HashMap<>();
     // The wall-clock time at which each entry was first applied, for the first TIMED_MAX entries.
     private final Map<Long, Long> timed = new HashMap<>();
+    // What happened at each command that has thrown an error, by its index and its position within the entry.
+    private final Map<List<Long>, String> errors = new HashMap<>();
     private @Nullable InvariantViolation found;
 
     /**
@@ -112,6 +115,10 @@ final class ReplicaComparison {
      *     command was skipped or applied twice
      */
     void applied(long before, long index, int part, Step step) {
+        String error = errors.isEmpty() ? null : errors.get(List.of(index, (long) part));
+        if (error != null) {
+            throw violation("S20", error);
+        }
         if (part > 0) {
             List<Step> known = laterParts.computeIfAbsent(index, any -> new ArrayList<>());
             if (part > known.size()) {
@@ -135,6 +142,23 @@ final class ReplicaComparison {
         if (earlier != null && earlier != index) {
             throw violation("O4", step.call + " was applied twice, at entry " + earlier + " and at entry " + index);
         }
+    }
+
+    /**
+     * Records that a command has thrown an error. If it does so on all replicas, the group voids its entry.
+     *
+     * @throws InvariantViolation if another replica has applied the command, because the repair would hide a difference
+     */
+    void threw(ApplyContext entry, int part, String facts) {
+        long index = entry.index();
+        if (steps.containsKey(index)
+                && laterParts.getOrDefault(index, List.of()).size() >= part) {
+            throw violation("S20", facts);
+        }
+        errors.put(List.of(index, (long) part), facts);
+        steps.remove(index);
+        laterParts.remove(index);
+        executed.remove(entry.commandId());
     }
 
     /**

@@ -95,9 +95,17 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, 
             // This exception is a regular result of the command.
             throw e;
         } catch (RuntimeException | Error e) {
-            // The replica halts. Fail the test, since the remaining replicas would hide that.
-            scheduler.fail(new InvariantViolation(
-                    "S20", incarnation + " halted at " + replica.describe(command) + ", which threw " + e));
+            String facts = incarnation + " halted at " + replica.describe(command) + ", which threw " + e;
+            try {
+                if (!(e instanceof Error) || applicationCode() == null) {
+                    // The replica halts. Fail the test, since the remaining replicas would hide that.
+                    throw new InvariantViolation("S20", facts);
+                }
+                comparison.threw(context, position == context.index() ? part + 1 : 0, facts);
+            } catch (InvariantViolation found) {
+                scheduler.fail(found);
+            }
+
             throw e;
         } finally {
             thread.setContextClassLoader(outer);

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /** A state that lists every write with the build that applied it, so that a test can tell which history it is. */
 final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.Provider {
@@ -32,12 +33,19 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
 
     private final Build build;
     private final int padding;
+    private LongPredicate overflows = write -> false;
     private final List<Line> lines = new ArrayList<>();
 
     /** Creates an empty journal whose snapshots have {@code padding} more bytes than they need. */
     Journal(Build build, int padding) {
         this.build = build;
         this.padding = padding;
+    }
+
+    /** Makes the writes that a predicate accepts throw an error after they have changed the state. */
+    Journal overflowing(LongPredicate writes) {
+        overflows = writes;
+        return this;
     }
 
     static byte[] command(long write) {
@@ -78,6 +86,9 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
             throw new IllegalStateException(build + " was given write " + write);
         }
         lines.add(new Line(write, build, build.next(position().hash, write)));
+        if (overflows.test(write)) {
+            throw new StackOverflowError();
+        }
         return position().encode();
     }
 

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -49,8 +50,12 @@ final class JournalCluster implements AutoCloseable {
 
     private final Map<Long, Position> acknowledged = new HashMap<>();
     private final Set<Long> refused = new HashSet<>();
+    private final Set<Long> repeated = new HashSet<>();
+    private final Set<Long> ambiguous = new HashSet<>();
     private final List<Read> reads = new ArrayList<>();
     final List<Throwable> failures = new ArrayList<>();
+    // The nodes on which each write throws an error.
+    final Map<Long, Predicate<String>> overflows = new HashMap<>();
     private long writes;
     private int longest;
 
@@ -65,7 +70,9 @@ final class JournalCluster implements AutoCloseable {
                 .property("muster.heartbeat-interval", "200ms")
                 .properties(id -> keys.getOrDefault(id, Map.of()))
                 .groups(id -> {
-                    journals.put(id, new Journal(build(id), padding));
+                    journals.put(id, new Journal(build(id), padding).overflowing(write -> overflows
+                            .getOrDefault(write, node -> false)
+                            .test(id)));
                     return Map.of(GROUP, journals.get(id));
                 });
         properties.forEach(builder::property);
@@ -171,6 +178,13 @@ final class JournalCluster implements AutoCloseable {
         return submit(id, writes, null);
     }
 
+    /** Returns the number of a new write that throws an error on some nodes. */
+    long overflowingOn(Predicate<String> nodes) {
+        writes += (writes + 1) % 16 == 0 ? 2 : 1;
+        overflows.put(writes, nodes);
+        return writes;
+    }
+
     /** Starts a write that only build C knows. */
     CompletableFuture<Position> newWrite(String id) {
         writes += 16 - writes % 16;
@@ -191,6 +205,19 @@ final class JournalCluster implements AutoCloseable {
                         refused.add(write);
                     }
                 });
+    }
+
+    /** Starts one of several calls for the same write. One may be applied although another has failed for certain. */
+    CompletableFuture<Position> repeat(String id, long write) {
+        if (!repeated.add(write)) {
+            ambiguous.add(write);
+        }
+        return submit(id, write, "write " + write);
+    }
+
+    /** Accepts that an acknowledged write is lost. */
+    void forget(long write) {
+        acknowledged.remove(write);
     }
 
     private Throwable note(Throwable failure) {
@@ -241,7 +268,9 @@ final class JournalCluster implements AutoCloseable {
         long hash = 0;
         for (Line line : history) {
             assertTrue(applied.add(line.write()), () -> "applied twice: " + line);
-            assertFalse(refused.contains(line.write()), () -> "refused as definite, but applied: " + line);
+            assertFalse(
+                    refused.contains(line.write()) && !ambiguous.contains(line.write()),
+                    () -> "refused as definite, but applied: " + line);
             hash = line.build().next(hash, line.write());
             assertEquals(hash, line.hash(), () -> "not applied to the state before it: " + line);
         }

@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * encodes the result or exception.
  *
  * <p>It is confined to the applier, except for {@link #lastTime()}, which reads call under the shared lock. An
- * exception from a bean is a result. An {@code Error} or an unknown command halts this replica, because skipping it
- * would make the replica diverge. Every replica rejects malformed commands in the same way.
+ * exception from a bean is a result. An {@code Error} is passed on, and the node rebuilds the state. An unknown command
+ * halts this replica, because skipping it would make the replica diverge. Every replica rejects malformed commands in
+ * the same way.
  *
  * <pre>
  * state = int form, int log time in ms, str "", int count, (str command), ...
@@ -71,6 +72,9 @@ public final class BeanStateMachine
     private final List<ReplicatedBean<?>> hooked;
     private final ReplicaInstances plain;
     private final EventQueue events;
+    private final HookBuffers buffers;
+    /** Why only a new process can load a state, or null. */
+    private volatile @Nullable String tainted;
     /** The state of each bean, by bean name. */
     private final SortedMap<String, BeanState> states = new TreeMap<>();
     /** Names of all commands that were ever applied, by number. */
@@ -103,6 +107,7 @@ public final class BeanStateMachine
         this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
         this.build = new ApplicationBuild(fingerprint, table.schema());
         this.events = events;
+        this.buffers = new HookBuffers(beans, plain);
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
         this.table = table;
@@ -288,8 +293,8 @@ public final class BeanStateMachine
 
     @Override
     public @Nullable String unsavable() {
-        // what cannot be saved was refused at deployment
-        return null;
+        // Types that cannot be saved were refused at deployment.
+        return tainted;
     }
 
     @Override
@@ -322,6 +327,9 @@ public final class BeanStateMachine
 
     @Override
     public void load(InputStream from) {
+        if (tainted != null) {
+            throw new IllegalStateException(tainted + ". Restart this node");
+        }
         Unpacker in = new Unpacker(from);
         // An application without replicated beans saves no bytes for its default group.
         boolean empty = in.isAtEnd();
@@ -472,6 +480,12 @@ public final class BeanStateMachine
         @Override
         public void passed(long index, boolean notifies) {
             events.passed(index, notifies);
+        }
+
+        @Override
+        public void discardBatch() {
+            events.discardBatch();
+            tainted = buffers.reset();
         }
     }
 }

@@ -37,6 +37,15 @@ final class CacheField {
         }
     }
 
+    /** Returns whether {@link #reset} undoes every change that is possible through the field. */
+    boolean isResettable() {
+        return first == null
+                || field.getType().isPrimitive()
+                || first instanceof String
+                || first instanceof Map
+                || first instanceof Collection;
+    }
+
     /** A container that has not changed is left alone, because it may be unmodifiable. */
     @SuppressWarnings("unchecked") // the containers get their own content back
     void reset() {

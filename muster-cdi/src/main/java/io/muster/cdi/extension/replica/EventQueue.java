@@ -80,6 +80,11 @@ public final class EventQueue {
         flush(index);
     }
 
+    /** Drops the events of a batch that has failed. Its entries are applied again, or voided. */
+    void discardBatch() {
+        batch.clear();
+    }
+
     /** Reports that a snapshot has replaced the state. */
     void loaded() {
         if (reportsMissed) {

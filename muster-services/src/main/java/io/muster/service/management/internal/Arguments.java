@@ -170,6 +170,15 @@ final class Arguments {
         }
     }
 
+    /** Returns a log index, or 0 for an absent parameter. */
+    long index(String name) {
+        String text = optional(name).orElse("0").strip();
+        if (!text.matches("\\d{1,18}")) {
+            throw invalid(name, "a log index");
+        }
+        return Long.parseLong(text);
+    }
+
     boolean flag(String name) {
         if (!text(name).matches("(?i)true|false|")) {
             throw invalid(name, "true or false");

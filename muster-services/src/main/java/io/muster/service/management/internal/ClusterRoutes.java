@@ -144,6 +144,11 @@ final class ClusterRoutes {
                         "id! group",
                         "Replaces the state of a group's other replicas with that of one node.",
                         in -> node.administration().adoptState(group(in), in.text("id"), in.timeout())),
+                Route.change(
+                        "write/void",
+                        "index! group",
+                        "Voids the write at which a group has stopped, although it may have been answered.",
+                        in -> node.administration().voidWrite(group(in), in.index("index"), in.timeout())),
                 Route.post(
                         "log/compact",
                         "group node",

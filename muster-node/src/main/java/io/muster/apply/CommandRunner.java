@@ -1,0 +1,73 @@
+package io.muster.apply;
+
+import io.muster.ApplyHaltedException;
+import io.muster.CommandRejectedException;
+import io.muster.raft.Entry;
+import io.muster.spi.CommandHandler;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the commands of a log entry on the handler, and knows which of them has thrown. Confined to its caller. */
+final class CommandRunner {
+
+    private final CommandHandler handler;
+    // The command that the handler is running, or that has thrown.
+    private byte @Nullable [] running;
+
+    CommandRunner(CommandHandler handler) {
+        this.handler = handler;
+    }
+
+    /**
+     * Returns the result of a write.
+     *
+     * @throws CommandRejectedException if the handler rejects a write that is not a bulk write
+     */
+    byte[] run(Envelope.Command command, EntryContext context) {
+        return command.bulk() ? runAll(command, context) : invoke(command.bytes(), context);
+    }
+
+    /**
+     * Applies the commands of a bulk write in order, and returns their results encoded as one array. All commands use
+     * the same context, because separate contexts for one log entry would repeat the same random numbers and UUIDs.
+     */
+    private byte[] runAll(Envelope.Command bulk, EntryContext context) {
+        List<byte @Nullable []> results = new ArrayList<>();
+        for (byte[] command : bulk.commands()) {
+            int published = context.notices().size();
+            try {
+                results.add(invoke(command, context));
+            } catch (CommandRejectedException e) {
+                context.discardNoticesFrom(published);
+                results.add(null);
+            }
+        }
+        return BulkFormat.pack(results);
+    }
+
+    private byte[] invoke(byte[] command, EntryContext context) {
+        running = command;
+        return handler.apply(command, context);
+    }
+
+    /** Forgets the last command, so that it is not blamed for a later failure. */
+    void end() {
+        running = null;
+    }
+
+    /** Returns the exception that reports what was thrown while an entry was applied. */
+    ApplyHaltedException failure(Entry entry, Throwable thrown) {
+        if (thrown instanceof WriteFailedException missed) {
+            return missed;
+        }
+        if (thrown instanceof Error && running != null) {
+            String detail =
+                    handler.describe(running) + " threw " + thrown.getClass().getName();
+            return new WriteFailedException(entry.index(), detail, null, thrown);
+        }
+        ApplyHaltedException failure = new ApplyHaltedException(entry.index(), thrown.toString(), null);
+        failure.initCause(thrown);
+        return failure;
+    }
+}

@@ -1,0 +1,318 @@
+package io.muster.node.state;
+
+import io.muster.apply.VoidDecision;
+import io.muster.apply.WriteFailedException;
+import io.muster.node.call.RepeatedWrites;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.spi.CommandHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how far the applier may take one group whose writes can be voided, and knows what it has made visible.
+ *
+ * <p>A batch passes the gate twice: before it runs, and before its results become visible. A <em>promise</em> never to
+ * make a write visible is therefore either refused or kept, even while that write runs. Thread-safe.
+ */
+public final class ApplyGate {
+
+    private static final int DECISIONS_KEPT = 4096;
+    private static final long SLOW_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /**
+     * Why the group applies nothing.
+     *
+     * @param entry the entry that the applier may not pass
+     * @param applied the applied index when the group stopped
+     * @param members the membership at that index
+     * @param failure what the entry did on this replica, or null if it was not run because of a promise
+     * @param since when the group stopped, on the monotonic clock
+     */
+    public record Stop(
+            Entry entry,
+            long applied,
+            Payload members,
+            @Nullable WriteFailedException failure,
+            long since) {}
+
+    /** The component that ends the stops of a node's groups. Any thread may call its methods. */
+    public interface Recovery {
+
+        /** Gives a new gate what earlier processes have recorded, and returns what to run when it needs attention. */
+        Runnable open(String group, int id, ApplyGate gate);
+    }
+
+    private final EntryId stored;
+    private final LongSupplier nanoTime;
+    private final RepeatedWrites repeats;
+    private final AtomicReference<@Nullable Entry> running = new AtomicReference<>();
+    private Runnable attention = () -> {};
+
+    // The term of each promised write by its index.
+    private final TreeMap<Long, Long> promises = new TreeMap<>();
+    private final TreeMap<Long, VoidDecision> decisions = new TreeMap<>();
+    private volatile long lastDecided;
+    private long visible;
+    private EntryId failedBefore = EntryId.ZERO;
+    private @Nullable Thread applier;
+    private volatile @Nullable Stop stop;
+    private volatile @Nullable CompletableFuture<Boolean> cleaned;
+    private volatile @Nullable String unready;
+    private volatile @Nullable String warning;
+    private volatile long warningUntil;
+
+    private volatile long slow;
+
+    // Confined to the event loop.
+    private long observed;
+    private long observedAt;
+
+    /**
+     * Creates an open gate.
+     *
+     * @param stored the end of the log when this process started
+     */
+    public ApplyGate(EntryId stored, CommandHandler handler, LongSupplier nanoTime) {
+        this.stored = stored;
+        this.nanoTime = nanoTime;
+        this.repeats = new RepeatedWrites(handler, nanoTime);
+    }
+
+    /** Connects the gate. Must be called before the first entry is applied. */
+    public void open(String group, int id, Recovery recovery) {
+        attention = recovery.open(group, id, this);
+    }
+
+    public RepeatedWrites repeats() {
+        return repeats;
+    }
+
+    /** Records that the previous process failed at a write, and that none has made it visible. */
+    public synchronized void failedBefore(EntryId write) {
+        failedBefore = write;
+    }
+
+    /** Returns whether an entry was in the log when this process started. */
+    public boolean isReplayed(EntryId entry) {
+        return entry.index() <= stored.index() && entry.term() <= stored.term();
+    }
+
+    /** Returns whether it is certain that no process with this data directory has made a write visible. */
+    public synchronized boolean wasNeverVisible(EntryId write) {
+        return write.index() > visible && (!isReplayed(write) || write.equals(failedBefore));
+    }
+
+    /** Returns whether this process has made the state at an index visible. */
+    public synchronized boolean isVisible(long index) {
+        return index <= visible;
+    }
+
+    /** Promises that this process never makes a write visible by running it. Returns false if it has done so. */
+    public synchronized boolean promise(EntryId write) {
+        if (write.index() <= visible) {
+            return false;
+        }
+        promises.put(write.index(), write.term());
+        return true;
+    }
+
+    public synchronized boolean isPromised(EntryId write) {
+        return promises.getOrDefault(write.index(), -1L) == write.term();
+    }
+
+    /** Records a committed decision. The applier passes its writes once it is told to resume. */
+    public synchronized void decide(VoidDecision decision) {
+        decisions.put(decision.content().first(), decision);
+        lastDecided = decisions.lastKey();
+        if (decisions.size() > DECISIONS_KEPT) {
+            decisions.pollFirstEntry();
+        }
+    }
+
+    /** Returns the decision that begins with the write at an index, or null if this process knows none. */
+    public @Nullable VoidDecision decision(long index) {
+        if (index > lastDecided) {
+            return null;
+        }
+        synchronized (this) {
+            return decisions.get(index);
+        }
+    }
+
+    /** Returns why the group applies nothing, or null if it is not stopped. */
+    public @Nullable Stop stop() {
+        return stop;
+    }
+
+    /** Returns the entry that the applier is running, or null. */
+    public @Nullable Entry running() {
+        return running.get();
+    }
+
+    /** Returns the running entry if it has run for long or has been promised, and otherwise null. */
+    public @Nullable Entry stuck() {
+        Entry entry = running.get();
+        return entry != null && entry.kind() == EntryKind.COMMAND && (entry.index() == slow || isPromised(entry.id()))
+                ? entry
+                : null;
+    }
+
+    /** Returns whether the handler holds a part of a write, so that it must not be read or saved. */
+    public boolean isDirty() {
+        return cleaned != null;
+    }
+
+    /** Returns a future that completes when the state is no longer dirty, or null if it is not. */
+    @Nullable
+    CompletableFuture<Boolean> cleaned() {
+        return cleaned;
+    }
+
+    /** Interrupts the applier if it runs a promised write. Its batch is discarded, whatever the write does then. */
+    public synchronized void interrupt(EntryId write) {
+        Entry entry = running.get();
+        if (applier != null && entry != null && entry.id().equals(write) && isPromised(write)) {
+            applier.interrupt();
+        }
+    }
+
+    /** Asks for attention while one entry keeps running. The event loop calls this periodically. */
+    public void observe(long now) {
+        Entry entry = running.get();
+        long index = entry == null || entry.kind() != EntryKind.COMMAND ? 0 : entry.index();
+        if (index != observed) {
+            observed = index;
+            observedAt = now;
+        } else if (index != 0 && now - observedAt >= SLOW_NANOS) {
+            slow = index;
+            attention.run();
+        }
+    }
+
+    /** Returns why the node is not ready, starting with an error code, or null. */
+    public @Nullable String unready() {
+        return unready;
+    }
+
+    public void unready(@Nullable String reason) {
+        unready = reason;
+    }
+
+    /** Returns what the status says about a recent stop, or null. */
+    public @Nullable String warning() {
+        return warningUntil - nanoTime.getAsLong() > 0 ? warning : null;
+    }
+
+    public void warn(String text, Duration duration) {
+        warningUntil = nanoTime.getAsLong() + duration.toNanos();
+        warning = text;
+    }
+
+    /** Returns how many of the entries may run before the group must stop. */
+    synchronized int admitted(List<Entry> entries) {
+        long first = entries.getFirst().index();
+        Stop known = stop;
+        long limit = known == null ? Long.MAX_VALUE : known.entry.index();
+        for (long index : promises.subMap(first, first + entries.size()).keySet()) {
+            if (isPromised(entries.get((int) (index - first)).id()) && !isVoided(index)) {
+                limit = Math.min(limit, index);
+            }
+        }
+        return isDirty() ? 0 : Math.clamp(limit - first, 0, entries.size());
+    }
+
+    private boolean isVoided(long index) {
+        return decisions.containsKey(index);
+    }
+
+    /** Stops the group before a promised entry, unless it is stopped there already. */
+    void onHeld(Entry entry, Payload members) {
+        Stop known = stop;
+        if (known == null || (!isDirty() && entry.index() < known.entry.index())) {
+            stop = new Stop(entry, entry.index() - 1, members, null, nanoTime.getAsLong());
+            attention.run();
+        }
+    }
+
+    synchronized void beginBatch() {
+        applier = Thread.currentThread();
+    }
+
+    void beginEntry(Entry entry) {
+        running.lazySet(entry);
+    }
+
+    /**
+     * Ends a batch that has run.
+     *
+     * @param replica whether the handler holds the state, so that the batch makes it visible
+     * @throws WriteFailedException if a write of the batch has been promised meanwhile
+     */
+    synchronized void endBatch(List<Entry> batch, boolean replica) {
+        int admitted = admitted(batch);
+        if (admitted < batch.size()) {
+            throw new WriteFailedException(batch.get(admitted).index(), "the write was given up", null, null);
+        }
+        leave();
+        onVisible(replica ? batch.getLast().index() : 0);
+    }
+
+    private void leave() {
+        applier = null;
+        running.lazySet(null);
+    }
+
+    /** Stops the group, because an entry has left the state dirty. */
+    void onFailed(Entry entry, long applied, Payload members, WriteFailedException failure) {
+        synchronized (this) {
+            leave();
+            cleaned = new CompletableFuture<>();
+            stop = new Stop(entry, applied, members, failure, nanoTime.getAsLong());
+        }
+        Thread.interrupted();
+        attention.run();
+    }
+
+    /** Records that the handler holds the state at an index, which was rebuilt or restored. */
+    void onClean(long index, boolean replica) {
+        CompletableFuture<Boolean> waiting;
+        synchronized (this) {
+            onVisible(replica ? index : 0);
+            waiting = cleaned;
+            cleaned = null;
+            Stop known = stop;
+            stop = known != null && known.entry.index() <= index ? null : known;
+        }
+        if (waiting != null) {
+            waiting.complete(true);
+        }
+    }
+
+    private void onVisible(long index) {
+        visible = Math.max(visible, index);
+        if (!promises.isEmpty()) {
+            promises.headMap(visible, true).clear();
+        }
+    }
+
+    /** Ends the stop if its write has been voided and the state is clean. */
+    synchronized void resume() {
+        Stop known = stop;
+        boolean ends =
+                known != null && !isDirty() && (isVoided(known.entry.index()) || VoidDecision.of(known.entry) != null);
+        stop = ends ? null : known;
+    }
+
+    /** Ends the stop of a group that is deleted. */
+    void onDeleted() {
+        stop = null;
+    }
+}

@@ -1,0 +1,53 @@
+package io.muster.node.state;
+
+import io.muster.ApplyHaltedException;
+import io.muster.apply.ReplicatedState;
+import io.muster.raft.Entry;
+import io.muster.spi.CommandHandler;
+import java.util.List;
+
+/** Applies entries again to a state that is not published yet, for a repair or a rebuild. */
+final class StateReplay {
+
+    private static final int BATCH_ENTRIES = 1024;
+
+    private StateReplay() {}
+
+    /**
+     * Returns the exclusive end position of the batch of entries that starts at {@code from}. A batch ends at a change
+     * of term or at its maximum size.
+     */
+    static int endOfBatch(List<Entry> entries, int from) {
+        int limit = Math.min(entries.size(), from + BATCH_ENTRIES);
+        int to = from + 1;
+        while (to < limit && entries.get(to).term() == entries.get(from).term()) {
+            to++;
+        }
+        return to;
+    }
+
+    /** Applies entries, and calls the handler's batch hook while the handler holds the state. */
+    static void apply(ReplicatedState state, CommandHandler handler, List<Entry> entries) {
+        for (int from = 0, to; from < entries.size(); from = to) {
+            to = endOfBatch(entries, from);
+            for (Entry entry : entries.subList(from, to)) {
+                state.apply(entry);
+                Thread.interrupted();
+            }
+            if (state.releases().isReplica() && state.releases().loadedBase() == null) {
+                callBatchHook(handler, entries.get(from), entries.get(to - 1));
+            }
+        }
+    }
+
+    static void callBatchHook(CommandHandler handler, Entry first, Entry end) {
+        try {
+            handler.batchApplied(first.index(), end.index(), end.term());
+        } catch (Throwable e) {
+            ApplyHaltedException halted = new ApplyHaltedException(end.index(), "the batch hook threw " + e, null);
+            halted.initCause(e);
+            throw halted;
+        }
+        Thread.interrupted();
+    }
+}

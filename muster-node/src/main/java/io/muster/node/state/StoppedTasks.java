@@ -1,0 +1,31 @@
+package io.muster.node.state;
+
+import io.muster.duty.ConfinedTo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The committed entries that wait on one applier while their groups are stopped. They are bounded, because a Raft
+ * replica hands over no more once too many are not reported as applied.
+ */
+@ConfinedTo("apply")
+final class StoppedTasks {
+
+    private final Map<Integer, List<ApplyTask.Entries>> held = new TreeMap<>();
+
+    boolean holds(int group) {
+        return !held.isEmpty() && held.containsKey(group);
+    }
+
+    void add(ApplyTask.Entries task) {
+        held.computeIfAbsent(task.group, group -> new ArrayList<>()).add(task);
+    }
+
+    /** Removes and returns the tasks of a group, in order. */
+    List<ApplyTask.Entries> take(int group) {
+        return Objects.requireNonNullElse(held.remove(group), List.of());
+    }
+}

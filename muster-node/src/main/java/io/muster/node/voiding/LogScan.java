@@ -1,0 +1,143 @@
+package io.muster.node.voiding;
+
+import io.muster.apply.VoidDecision;
+import io.muster.apply.VoidEntry;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Status;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads ahead in the committed log of a stopped group. It finds the entry that voids a write, the members that the
+ * group has had since that write, and the writes that repeat it. Confined to its {@link StopRecovery}.
+ */
+final class LogScan {
+
+    private final GroupStateMachine state;
+    private final GuardedGroup group;
+    private final long write;
+    private final Map<String, MemberInfo> holders = new TreeMap<>();
+    private final List<Long> repeats = new ArrayList<>();
+    private @Nullable CompletableFuture<List<Entry>> page;
+    private @Nullable VoidDecision decision;
+    private long next;
+    private long term;
+    private long configuration;
+
+    /**
+     * Prepares to read the entries that the group has not applied.
+     *
+     * @param members the membership at the applied index {@code applied}, or empty
+     */
+    LogScan(GuardedGroup group, long write, long applied, Payload members) {
+        this.group = group;
+        this.state = group.state();
+        this.write = write;
+        this.next = Math.min(applied + 1, write);
+        if (members.size() > 0) {
+            addHolders(members);
+        }
+    }
+
+    private void addHolders(Payload members) {
+        // The earliest directory id counts: a member that has got another one has lost what it applied.
+        group.holders(Membership.decode(members)).forEach(each -> holders.putIfAbsent(each.id(), each));
+    }
+
+    /** Takes the page that has arrived, and asks for the next. */
+    void step(Runnable wake) {
+        if (page != null && page.isDone()) {
+            page.resultNow().forEach(this::take);
+            page = null;
+        }
+        Status status = group.local().status();
+        long last = Math.min(status.commit(), status.durable());
+        SnapshotMark snapshot = group.newestSnapshot();
+        if (page == null
+                && snapshot != null
+                && next <= snapshot.last().index()
+                && snapshot.last().index() < write) {
+            // The log may have been compacted up to there.
+            next = snapshot.last().index() + 1;
+            configuration = 0;
+            holders.clear();
+            addHolders(snapshot.members());
+        }
+        if (page == null && decision == null && next <= last) {
+            page = group.read(next, last);
+            var unused = page.thenAccept(entries -> {
+                if (!entries.isEmpty()) {
+                    wake.run();
+                }
+            });
+        }
+    }
+
+    private void take(Entry entry) {
+        next = entry.index() + 1;
+        term = entry.term();
+        VoidDecision found = VoidDecision.of(entry);
+        if (found != null && found.content().first() == write) {
+            decision = found;
+        } else if (entry.kind() == EntryKind.CONFIG) {
+            configuration = entry.index();
+            if (entry.index() < write) {
+                holders.clear();
+            }
+            addHolders(entry.payload());
+        } else if (entry.kind() == EntryKind.COMMAND
+                && entry.index() > write
+                && repeats.size() < VoidEntry.INDEXES_MAX - 1
+                && group.gate().repeats().refusal(null, entry.payload()) != null) {
+            repeats.add(entry.index());
+        }
+    }
+
+    /** Returns a scan that reads the same entries again. */
+    LogScan again() {
+        return new LogScan(group, write, state.applied(), Payload.EMPTY);
+    }
+
+    /** Returns the committed decision that voids the write, or null if none has been read. */
+    @Nullable
+    VoidDecision decision() {
+        return decision;
+    }
+
+    /** Returns whether every entry that an earlier leader can have committed has been read. */
+    boolean hasReached(long currentTerm) {
+        return term == currentTerm;
+    }
+
+    /** Returns the index of the last entry that has been read. */
+    long position() {
+        return next - 1;
+    }
+
+    /** Returns whether the configuration at an index is among the entries read, or precedes them and the write. */
+    boolean knowsConfiguration(long index) {
+        return index == configuration || (configuration == 0 && index < write && index <= position());
+    }
+
+    /** Returns each member that has held the state since the write. */
+    Collection<MemberInfo> holders() {
+        return List.copyOf(holders.values());
+    }
+
+    /** Returns the write and the later ones that the leader would refuse now. */
+    List<Long> withRepeats() {
+        return Stream.concat(Stream.of(write), repeats.stream()).toList();
+    }
+}

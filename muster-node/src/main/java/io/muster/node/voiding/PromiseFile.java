@@ -1,0 +1,122 @@
+package io.muster.node.voiding;
+
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.log.LogDevice;
+import io.muster.node.env.NodeLogger;
+import io.muster.raft.EntryId;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * The file in which a node keeps its promises, and the write at which each group has failed.
+ *
+ * <p>A failure tells the next process that this one did not apply the write, although the write is in the log. It holds
+ * only until that process tries the write again, so it is erased when the file is opened. The file is a checksum
+ * followed by MessagePack values: group, index, term and a flag for each note. Thread-safe.
+ */
+final class PromiseFile {
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String NAME = "promises";
+    private static final String TEMPORARY = NAME + ".tmp";
+    private static final int BYTES_MAX = 16 << 20;
+
+    /** A write that this node has promised never to run, or else one at which it has failed. */
+    record Note(int group, EntryId write, boolean promised) {}
+
+    private final LogDevice files;
+    private final List<Note> found = new ArrayList<>();
+    private List<Note> stored;
+
+    PromiseFile(LogDevice files) {
+        this.files = files;
+        if (files.exists(NAME)) {
+            read();
+        }
+        stored = List.copyOf(found);
+        try {
+            store(found.stream().filter(Note::promised).toList());
+        } catch (UncheckedIOException e) {
+            // The failures stay on the disk, so their writes must not run.
+            found.replaceAll(each -> new Note(each.group, each.write, true));
+        }
+    }
+
+    private void read() {
+        try (LogDevice.File file = files.open(NAME)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
+            file.read(0, bytes);
+            if (bytes.getInt(0) != checksum(bytes.array(), Integer.BYTES)) {
+                LOG.log(Level.WARNING, "MUSTER-0203 the file " + NAME + " is damaged: voided writes are tried again");
+                return;
+            }
+            Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, bytes.capacity() - Integer.BYTES);
+            while (in.remaining() > 0) {
+                int group = in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
+                found.add(new Note(group, new EntryId(in.integer(), in.integer()), in.integer() != 0));
+            }
+        }
+    }
+
+    private static int checksum(byte[] bytes, int from) {
+        CRC32C sum = new CRC32C();
+        sum.update(bytes, from, bytes.length - from);
+        return (int) sum.getValue();
+    }
+
+    /** Returns the notes of a group that earlier processes have left. */
+    List<Note> atStart(int group) {
+        return found.stream().filter(each -> each.group == group).toList();
+    }
+
+    /**
+     * Stores a note in place of the group's failure, and drops those that a snapshot includes.
+     *
+     * @throws UncheckedIOException if the note is not durable
+     */
+    synchronized void add(Note added, long snapshotIndex) {
+        if (!stored.contains(new Note(added.group, added.write, true))) {
+            Stream<Note> kept = stored.stream()
+                    .filter(each -> each.group != added.group || (each.promised && each.write.index() > snapshotIndex));
+            store(Stream.concat(kept, Stream.of(added)).toList());
+        }
+    }
+
+    /** Erases the failure of a group, because that write may run again. */
+    synchronized void eraseFailure(int group) {
+        store(stored.stream()
+                .filter(each -> each.group != group || each.promised)
+                .toList());
+    }
+
+    private void store(List<Note> notes) {
+        if (notes.equals(stored)) {
+            return;
+        }
+        Packer out = new Packer();
+        for (Note each : notes) {
+            out.integer(each.group);
+            out.integer(each.write.index());
+            out.integer(each.write.term());
+            out.integer(each.promised ? 1 : 0);
+        }
+        byte[] content = out.toByteArray();
+        if (files.exists(TEMPORARY)) {
+            files.delete(TEMPORARY);
+        }
+        try (LogDevice.File file = files.create(TEMPORARY, 0)) {
+            file.write(0, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
+            file.force();
+        }
+        files.rename(TEMPORARY, NAME);
+        files.forceDirectory("");
+        stored = notes;
+    }
+}

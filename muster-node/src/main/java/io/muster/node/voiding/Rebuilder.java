@@ -1,0 +1,94 @@
+package io.muster.node.voiding;
+
+import io.muster.node.env.NodeLogger;
+import io.muster.node.state.StateRebuild;
+import io.muster.raft.Entry;
+import io.muster.raft.SnapshotMark;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Drives the rebuild of a dirty state, and repeats one that has failed. Confined to its {@link StopRecovery}. */
+final class Rebuilder {
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final int DOUBLINGS_MAX = 5;
+
+    /** The number of replayed entries from which a snapshot pays, because a failed write tends to be repeated. */
+    private static final long SAVES_FROM = 1000;
+
+    private final GuardedGroup group;
+    private @Nullable StateRebuild rebuild;
+    private @Nullable CompletableFuture<Boolean> running;
+    private long from;
+    private volatile long next;
+    private int failures;
+    private long retryAt;
+
+    Rebuilder(GuardedGroup group) {
+        this.group = group;
+        this.retryAt = group.now();
+    }
+
+    /**
+     * Does what is due.
+     *
+     * @param usableBelow the lowest index at which a stored snapshot may include a voided write
+     */
+    void step(long usableBelow, Runnable wake) {
+        StateRebuild current = rebuild;
+        if (current == null || running == null) {
+            begin(usableBelow, wake);
+        } else if (running.isCompletedExceptionally()) {
+            LOG.log(
+                    failures == 0 ? Level.WARNING : Level.DEBUG,
+                    StopRecovery.CODE + " cannot rebuild the state of group " + group.name(),
+                    running.exceptionNow());
+            retryAt = group.now() + (RETRY_NANOS << Math.min(failures++, DOUBLINGS_MAX));
+            rebuild = null;
+        } else if (running.isDone() && running.resultNow()) {
+            rebuild = null;
+            group.resume(null, next - from >= SAVES_FROM);
+        } else if (running.isDone()) {
+            track(group.read(next, group.state().applied()).thenCompose(page -> replay(current, page)), wake);
+        }
+    }
+
+    private void begin(long usableBelow, Runnable wake) {
+        SnapshotMark mark = group.newestSnapshot();
+        long index = mark == null ? 0 : mark.last().index();
+        if (group.gate().isDirty()
+                && group.now() - retryAt >= 0
+                && index < usableBelow
+                && index <= group.state().applied()) {
+            StateRebuild begun = new StateRebuild(
+                    group.id(), group.state(), group.gate(), group.node().loop().applier(group.id()));
+            rebuild = begun;
+            from = index + 1;
+            next = from;
+            track(begun.load(group.node().snapshots(), mark), wake);
+        }
+    }
+
+    private CompletableFuture<Boolean> replay(StateRebuild current, List<Entry> page) {
+        if (page.isEmpty()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the log has no entry " + next));
+        }
+        next = page.getLast().index() + 1;
+        return current.replay(page);
+    }
+
+    private void track(CompletableFuture<Boolean> step, Runnable wake) {
+        running = step;
+        var unused = step.whenComplete((ended, failure) -> wake.run());
+    }
+
+    /** Returns whether the state is dirty, and no rebuild that could still succeed at once is under way. */
+    boolean hasFailed() {
+        return group.gate().isDirty() && (failures > 0 || rebuild == null);
+    }
+}

@@ -1,0 +1,55 @@
+package io.muster.node.voiding;
+
+import io.muster.RequestException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What one member says about a write.
+ *
+ * @param term the term of the write if the member has stopped at it or is running it, and otherwise 0
+ */
+record Standing(Kind kind, long term) {
+
+    /** The answers. Their names are sent. */
+    enum Kind {
+        /** The member has applied the write, and can give its state to others. */
+        APPLIED("has applied it"),
+        /** The member knows the entry that voids the write. */
+        VOIDED("has voided it"),
+        PROMISED("has given it up"),
+        /** The member cannot apply the write, and is certain that it never has. */
+        FAILED("has failed at it"),
+        UNCERTAIN("may have applied it before a restart, or with a lost data directory"),
+        RUNNING("is still running it"),
+        BEHIND("has not reached it"),
+        /** The member's version of Muster, or of the application, cannot answer. */
+        OUTDATED("runs a version that cannot void a write"),
+        ABSENT("does not answer");
+
+        final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Returns the answer to a request that has ended. */
+    static Standing of(CompletableFuture<byte[]> answer) {
+        if (answer.isCompletedExceptionally()) {
+            boolean outdated = answer.exceptionNow() instanceof RequestException failure
+                    && failure.reason() == RequestException.Reason.NOT_SERVED;
+            return new Standing(outdated ? Kind.OUTDATED : Kind.ABSENT, 0);
+        }
+        Unpacker in = new Unpacker(answer.resultNow());
+        return new Standing(Kind.valueOf(in.string()), in.integer());
+    }
+
+    byte[] encode() {
+        Packer out = new Packer();
+        out.string(kind.name());
+        out.integer(term);
+        return out.toByteArray();
+    }
+}
