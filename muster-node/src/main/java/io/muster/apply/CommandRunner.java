@@ -3,6 +3,7 @@ package io.muster.apply;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
 import io.muster.raft.Entry;
+import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,15 @@ final class CommandRunner {
     private byte[] invoke(byte[] command, EntryContext context) {
         running = command;
         return handler.apply(command, context);
+    }
+
+    /** Checks a command for parts that the code lacks. That decodes it, which runs constructors of the application. */
+    @Nullable
+    String unknownPart(ApplicationCode code, byte[] command) {
+        running = command;
+        String unknown = code.unknownPart(command);
+        end();
+        return unknown;
     }
 
     /** Forgets the last command, so that it is not blamed for a later failure. */

@@ -62,7 +62,8 @@ sealed interface MachineState {
         return writes ? ByParts.verified(machine, new Parts(name, codecs)) : byFields(machine, name, codecs);
     }
 
-    private static boolean overrides(StateMachine<?, ?> machine, String method, Class<?>... parameters) {
+    /** Returns whether a state machine replaces a default method. */
+    static boolean overrides(StateMachine<?, ?> machine, String method, Class<?>... parameters) {
         try {
             return machine.getClass().getMethod(method, parameters).getDeclaringClass() != StateMachine.class;
         } catch (NoSuchMethodException e) {

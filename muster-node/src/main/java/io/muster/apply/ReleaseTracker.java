@@ -124,12 +124,12 @@ public final class ReleaseTracker {
      * on the answer, and none has to halt or to drop a value.
      */
     @Nullable
-    String unknownPart(Envelope.Command command) {
+    String unknownPart(Envelope.Command command, CommandRunner runner) {
         if (ledger.active() == 0) {
             return null;
         }
         for (byte[] each : command.commands()) {
-            String unknown = local().code().unknownPart(each);
+            String unknown = runner.unknownPart(local().code(), each);
             if (unknown != null) {
                 return ReleaseEntry.text(unknown);
             }

@@ -363,7 +363,7 @@ public final class ReplicatedState {
             sessions.keep(session, sequence, failed);
             return Applied.of(entry.index(), entry.term(), failed);
         }
-        String unknown = releases.unknownPart(command);
+        String unknown = releases.unknownPart(command, runner);
         if (unknown != null) {
             // Nothing is stored, so the call can be repeated under its id or key once another release is active.
             byte[] text = unknown.getBytes(StandardCharsets.UTF_8);

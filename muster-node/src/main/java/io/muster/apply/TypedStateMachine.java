@@ -22,6 +22,7 @@ import io.muster.codec.Unpacker;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
+import io.muster.release.HookBuffers;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
@@ -55,6 +56,10 @@ public final class TypedStateMachine
     private final FailureCodec failures;
     private final MachineState state;
     private final ApplicationBuild build;
+    private final HookBuffers buffers = new HookBuffers();
+    /** Why only a new process can load a state, or null. */
+    private volatile @Nullable String tainted;
+
     private String lastCommand = "";
 
     private TypedStateMachine(
@@ -73,6 +78,9 @@ public final class TypedStateMachine
                         ReleaseFingerprint.of(machine.getClass()),
                         Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
                 CommandSchema.of(commands));
+        if (MachineState.overrides(machine, "batchApplied", long.class, long.class, long.class)) {
+            buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, field -> false);
+        }
     }
 
     /**
@@ -213,6 +221,12 @@ public final class TypedStateMachine
         } catch (Exception e) {
             throw TypedStateMachine.<RuntimeException>rethrow(e);
         }
+        buffers.onBatchApplied();
+    }
+
+    /** Drops what the commands since the last batch hook have prepared for it, because their batch has failed. */
+    public void discardBatch() {
+        tainted = buffers.reset();
     }
 
     /** Encodes the commands of a bulk write on the caller's thread. */
@@ -253,7 +267,7 @@ public final class TypedStateMachine
     @Override
     public @Nullable ApplicationCode applicationCode() {
         String name = machine.codeVersion();
-        return name == null || unsavable() != null ? null : new TypedCode(machine.getClass(), name, commands);
+        return name == null || state.unsavable() != null ? null : new TypedCode(machine.getClass(), name, commands);
     }
 
     /** Returns the wrapped state machine. */
@@ -274,6 +288,9 @@ public final class TypedStateMachine
                     + (decoded == null ? null : decoded.getClass().getSimpleName()) + ")";
         } catch (MalformedValueException e) {
             return CommandHandler.super.describe(command);
+        } catch (Error e) {
+            // Decoding runs the application's constructors, and this may be the command that has failed in one.
+            return "the decoding of a command for " + machine.getClass().getSimpleName();
         }
     }
 
@@ -299,7 +316,7 @@ public final class TypedStateMachine
 
     @Override
     public @Nullable String unsavable() {
-        return state.unsavable();
+        return tainted == null ? state.unsavable() : tainted;
     }
 
     @Override
@@ -309,6 +326,9 @@ public final class TypedStateMachine
 
     @Override
     public void load(InputStream in) {
+        if (tainted != null) {
+            throw new IllegalStateException(tainted + ". Restart this node");
+        }
         state.load(in);
     }
 

@@ -19,7 +19,6 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Invariant;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
-import io.muster.release.ApplicationCode;
 import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
@@ -175,10 +174,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private void discardBatch(ApplyGate guard, List<Entry> entries, WriteFailedException failure) {
         state.halt(failure.detail());
         published.clear();
-        ApplicationCode code = ApplicationCode.of(handler);
-        if (code != null) {
-            code.discardBatch();
-        }
+        StateReplay.discardBatch(handler);
         guard.onFailed(entries.get((int) (failure.index() - entries.getFirst().index())), applied, members, failure);
     }
 

@@ -2,7 +2,9 @@ package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.TypedStateMachine;
 import io.muster.raft.Entry;
+import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import java.util.List;
 
@@ -37,6 +39,17 @@ final class StateReplay {
             if (state.releases().isReplica() && state.releases().loadedBase() == null) {
                 callBatchHook(handler, entries.get(from), entries.get(to - 1));
             }
+        }
+    }
+
+    /** Makes a handler drop what a failed batch has prepared for its batch hook. */
+    static void discardBatch(CommandHandler handler) {
+        ApplicationCode code = ApplicationCode.of(handler);
+        if (code != null) {
+            code.discardBatch();
+        }
+        if (handler instanceof TypedStateMachine typed) {
+            typed.discardBatch();
         }
     }
 

@@ -20,6 +20,7 @@ import io.muster.codec.Unpacker;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
+import io.muster.release.HookBuffers;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
@@ -72,7 +73,7 @@ public final class BeanStateMachine
     private final List<ReplicatedBean<?>> hooked;
     private final ReplicaInstances plain;
     private final EventQueue events;
-    private final HookBuffers buffers;
+    private final HookBuffers buffers = new HookBuffers();
     /** Why only a new process can load a state, or null. */
     private volatile @Nullable String tainted;
     /** The state of each bean, by bean name. */
@@ -107,7 +108,6 @@ public final class BeanStateMachine
         this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
         this.build = new ApplicationBuild(fingerprint, table.schema());
         this.events = events;
-        this.buffers = new HookBuffers(beans, plain);
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
         this.table = table;
@@ -115,6 +115,9 @@ public final class BeanStateMachine
         this.plain = plain;
         for (ReplicatedBean<?> bean : beans) {
             states.put(bean.name(), BeanState.of(bean, plain.of(bean)));
+            if (!hooked.isEmpty()) {
+                plain.recordBuffers(bean, buffers);
+            }
         }
     }
 
@@ -166,6 +169,7 @@ public final class BeanStateMachine
                 throw new IllegalStateException(hook.where() + " failed: " + e, e);
             }
         }
+        buffers.onBatchApplied();
         events.flush(last);
     }
 
@@ -183,9 +187,9 @@ public final class BeanStateMachine
         try {
             beforeWrite(bean);
             Object returned = turn.run(() -> method.invoker().invoke(target, arguments));
-            return ResultCodec.value(method, returned, e -> failure(method, e, context.index()));
+            return ResultCodec.value(method, returned, e -> failure(method, e, context));
         } catch (Exception e) {
-            return failure(method, e, context.index());
+            return failure(method, e, context);
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {
@@ -194,12 +198,16 @@ public final class BeanStateMachine
         }
     }
 
-    private byte[] failure(WriteMethod method, Exception exception, long index) {
+    private byte[] failure(WriteMethod method, Exception exception, ApplyContext context) {
+        if (!events.isReplayed(context.index(), context.term())) {
+            // Earlier versions have answered with such an exception, so a stored entry must keep that result.
+            ResultCodec.rethrowLocalError(exception);
+        }
         byte[] outcome = ResultCodec.failure(method, exception);
         // A failure of Muster inside a write says nothing about the outcome of that write.
         if (!(exception instanceof MusterException || exception instanceof NotEncodableException)
                 && method.failures().loses(exception.getClass().getName())) {
-            thrown.add(index, outcome, exception);
+            thrown.add(context.index(), outcome, exception);
         }
         return outcome;
     }

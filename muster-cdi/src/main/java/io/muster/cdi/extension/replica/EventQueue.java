@@ -59,13 +59,18 @@ public final class EventQueue {
         storedTerm = lastTerm;
     }
 
+    /** Returns whether an entry was in the log when this process started. */
+    boolean isReplayed(long index, long term) {
+        return index <= storedIndex && term <= storedTerm;
+    }
+
     /** Adds an event to the current batch, unless its entry is being replayed. */
     void add(long index, long term, Object event) {
         if (index <= flushed) {
             // The repair of a diverged replica applies entries again.
             return;
         }
-        if (index > storedIndex || term > storedTerm) {
+        if (!isReplayed(index, term)) {
             batch.add(event);
         } else if (reportsMissed && (batch.isEmpty() || !batch.getLast().equals(missed))) {
             batch.add(missed);

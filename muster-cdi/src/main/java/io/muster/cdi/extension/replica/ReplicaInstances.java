@@ -2,6 +2,8 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.release.CacheField;
+import io.muster.release.HookBuffers;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.CreationException;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
@@ -241,5 +243,11 @@ public final class ReplicaInstances {
     /** The bean that an object is the plain instance of; null if it is none. */
     public @Nullable ReplicatedBean<?> beanOf(Object instance) {
         return byInstance.get(instance);
+    }
+
+    /** Records the fields in which the writes of a bean may collect data for a batch hook. */
+    void recordBuffers(ReplicatedBean<?> bean, HookBuffers buffers) {
+        buffers.record(
+                bean.javaClass(), of(bean), bean.own() != null, field -> field.isAnnotationPresent(Inject.class));
     }
 }

@@ -80,6 +80,15 @@ public final class ResultCodec {
         }
     }
 
+    /** Throws the error that a stage has caught, if it is of a kind that other replicas may not have had. */
+    static void rethrowLocalError(Exception thrown) {
+        if (thrown instanceof CompletionException
+                && thrown.getCause() instanceof Error error
+                && (error instanceof VirtualMachineError || error instanceof LinkageError)) {
+            throw error;
+        }
+    }
+
     /** Encodes what a method threw. */
     static byte[] failure(BeanMethod method, Throwable thrown) {
         return tagged(FAILURE, method.failures().encode(thrown, RestFailures.statusToStore(thrown)));

@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.replica;
+package io.muster.release;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A transient field that reads fill and writes invalidate. A replica that loads a snapshot skips those writes, so the
  * field then gets its first value again.
  */
-final class CacheField {
+public final class CacheField {
     private final Field field;
     private final Object instance;
     private final @Nullable Object first;
@@ -21,7 +21,7 @@ final class CacheField {
     private final List<Object> elements = new ArrayList<>();
 
     /** Records the value that the field has after the initialization of its bean. */
-    CacheField(Field field, Object instance) {
+    public CacheField(Field field, Object instance) {
         this.field = field;
         this.instance = instance;
         try {
@@ -37,6 +37,11 @@ final class CacheField {
         }
     }
 
+    /** Returns a record of the value that the field has now. */
+    CacheField current() {
+        return new CacheField(field, instance);
+    }
+
     /** Returns whether {@link #reset} undoes every change that is possible through the field. */
     boolean isResettable() {
         return first == null
@@ -48,7 +53,7 @@ final class CacheField {
 
     /** A container that has not changed is left alone, because it may be unmodifiable. */
     @SuppressWarnings("unchecked") // the containers get their own content back
-    void reset() {
+    public void reset() {
         if (first instanceof Map<?, ?> map && !entries.equals(map)) {
             map.clear();
             ((Map<Object, Object>) map).putAll(entries);
