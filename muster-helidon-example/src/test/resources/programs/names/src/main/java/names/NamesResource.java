@@ -1,6 +1,5 @@
 package names;
 
-import io.muster.codec.Names;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
