@@ -54,6 +54,12 @@
       <version>${microprofile-config.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.eclipse.microprofile.metrics</groupId>
+      <artifactId>microprofile-metrics-api</artifactId>
+      <version>${microprofile-metrics.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

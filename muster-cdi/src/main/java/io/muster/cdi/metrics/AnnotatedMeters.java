@@ -3,7 +3,6 @@ package io.muster.cdi.metrics;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.routing.CallMeters;
-import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.interceptor.InvocationContext;
@@ -49,9 +48,10 @@ public final class AnnotatedMeters implements CallMeters {
         if (registered) {
             return;
         }
-        Instance<MetricRegistry> registries = container.createInstance().select(MetricRegistry.class);
-        if (registries.isResolvable()) {
-            MetricRegistry registry = registries.get();
+        // Some servers produce a registry only for an injection point, which a lookup does not have.
+        MetricRegistry registry =
+                container.createInstance().select(NodeGauges.class).get().applicationRegistry();
+        if (registry != null) {
             for (ReplicatedBean<?> bean : beans) {
                 for (AnnotatedMethod<?> method : bean.type().getMethods()) {
                     if (bean.routes(method.getJavaMember()) && !isOverridden(bean, method.getJavaMember())) {

@@ -69,11 +69,16 @@ public class NodeGauges {
     }
 
     synchronized void begin(@Observes @Priority(EARLY) @Initialized(ApplicationScoped.class) Object event) {
-        registry = registries.isResolvable() ? registries.get() : null;
+        registry = applicationRegistry();
         if (registry != null) {
             follow();
             poller = new MetricPoller(this::follow);
         }
+    }
+
+    /** Returns the registry that the application injects, or null if there is none. */
+    public @Nullable MetricRegistry applicationRegistry() {
+        return registries.isResolvable() ? registries.get() : null;
     }
 
     void hear(@Observes @Priority(EARLY) ClusterEvent event) {

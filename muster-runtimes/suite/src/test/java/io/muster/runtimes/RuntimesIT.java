@@ -94,10 +94,15 @@ class RuntimesIT {
         services(one, two);
         switch (runtime) {
             case QUARKUS -> telemetry(one, two);
-            case WILDFLY -> namespace();
+            case WILDFLY -> {
+                namespace();
+                visits(one, two);
+            }
             case LIBERTY, PAYARA_6, PAYARA_7 -> {
                 namespace();
                 adoptedTimer();
+                visits(one, two);
+                assertEquals("1", one.get("/visits/counted").body());
             }
             default -> {}
         }
@@ -162,6 +167,11 @@ class RuntimesIT {
         Await.until("a replica's span", TIMEOUT, () -> two.observed("muster.apply") > 0);
         Await.until("a gauge", TIMEOUT, () -> two.observed("muster_raft_commit_index") > 0);
         Await.until("a histogram", TIMEOUT, () -> two.observed("muster_fsync_latency_microseconds") > 0);
+    }
+
+    private static void visits(Server one, Server two) {
+        assertEquals("12 guests", one.get("/visits").body());
+        assertEquals("24 guests", two.get("/visits").body());
     }
 
     private void namespace() {
