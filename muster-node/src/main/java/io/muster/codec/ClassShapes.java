@@ -38,12 +38,17 @@ final class ClassShapes {
             for (RecordComponent component : components) {
                 String path = place.into(raw.getSimpleName() + "." + component.getName(), "")
                         .path();
+                Shape<Object> inner = argument(component, component.getGenericType(), type, path);
                 members.add(new Members.Member(
                                 Names.of(component.getName(), component),
                                 Access.getter(component.getAccessor()),
                                 null,
-                                argument(component, component.getGenericType(), type, path))
-                        .sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
+                                inner)
+                        .sensitiveIf(component.isAnnotationPresent(Sensitive.class))
+                        .withField(
+                                Restorer.isContainer(inner)
+                                        ? Access.getter(raw.getDeclaredField(component.getName()))
+                                        : null));
             }
             checkNames(raw, members, place);
             Class<?>[] parameters =
@@ -51,7 +56,7 @@ final class ClassShapes {
             shape.complete(members, Access.factory(raw.getDeclaredConstructor(parameters)));
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException | NoSuchFieldException e) {
             return builder.problem(
                     CodecProblem.Kind.NO_CONSTRUCTOR, place, "the record has no canonical constructor", "Recompile it");
         }
@@ -126,7 +131,7 @@ final class ClassShapes {
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
             List<Field> fields = owned.stream().map(OwnedField::field).toList();
-            shape.complete(members, match.factory(fields));
+            shape.complete(members, match.factory(fields), fields);
             if (!fields.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()))) {
                 shape.beMutable();
             }

@@ -102,7 +102,13 @@ final class ContainerForms {
         if (container.getClass() != LinkedHashMap.class) {
             return false;
         }
-        LinkedHashMap<Object, Object> probe = (LinkedHashMap<Object, Object>) ((LinkedHashMap<?, ?>) container).clone();
+        LinkedHashMap<Object, Object> probe;
+        try {
+            probe = (LinkedHashMap<Object, Object>) ((LinkedHashMap<?, ?>) container).clone();
+        } catch (RuntimeException | StackOverflowError e) {
+            // A key can no longer be hashed, which the survey reports.
+            return false;
+        }
         probe.clear();
         probe.put(0, 0);
         probe.put(1, 1);

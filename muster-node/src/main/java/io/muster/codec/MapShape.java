@@ -2,7 +2,6 @@ package io.muster.codec;
 
 import io.muster.LargeMap;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         return fill(
                 in,
                 Restorer.wantsContent(in)
-                        ? new LinkedHashMap<>()
+                        ? new DecodedEntries()
                         : asked == null ? kind.make().apply(null) : asked);
     }
 

@@ -29,14 +29,19 @@ final class Members {
      */
     private final BitSet added;
 
-    /** A field or record component, with its names, its accessors and the encoder of its type. */
+    /**
+     * A field or record component, with its names, its accessors and the encoder of its type.
+     *
+     * @param field reads the collection or map of a record component without its accessor; null for other members
+     */
     record Member(
             Names names,
             Packed packed,
             Access.Getter getter,
             Access.@Nullable Setter setter,
             Shape<Object> shape,
-            boolean sensitive) {
+            boolean sensitive,
+            Access.@Nullable Getter field) {
         Member(Names names, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
             this(
                     names,
@@ -44,11 +49,16 @@ final class Members {
                     getter,
                     setter,
                     shape,
-                    false);
+                    false,
+                    null);
         }
 
         Member sensitiveIf(boolean annotated) {
-            return new Member(names, packed, getter, setter, shape, annotated);
+            return new Member(names, packed, getter, setter, shape, annotated, field);
+        }
+
+        Member withField(Access.@Nullable Getter direct) {
+            return new Member(names, packed, getter, setter, shape, sensitive, direct);
         }
 
         String name() {
@@ -120,7 +130,13 @@ final class Members {
             out.raw(member.packed().bytes());
             try {
                 Object there = initial == null ? null : member.getter().get(initial);
-                out.value(member.shape(), member.getter().get(target), there);
+                Object value = member.getter().get(target);
+                Tracker tracker = out.tracker();
+                Access.Getter field = member.field();
+                if (tracker != null && field != null && value != null) {
+                    tracker.behindAccessor(field.get(target));
+                }
+                out.value(member.shape(), value, there);
             } catch (NotEncodableException e) {
                 throw e.within(owner + "." + member.name());
             }
@@ -206,8 +222,13 @@ final class Members {
      */
     @Nullable
     Object[] read(Unpacker in, @Nullable Object initial) {
+        return read(in, initial, new boolean[list.length]);
+    }
+
+    /** Does the same, and marks in {@code seen} the members that the data has. */
+    @Nullable
+    Object[] read(Unpacker in, @Nullable Object initial, boolean[] seen) {
         @Nullable Object[] values = new @Nullable Object[list.length];
-        boolean[] seen = new boolean[list.length];
         int pairs = in.map();
         List<String> unknown = null;
         for (int i = 0; i < pairs; i++) {

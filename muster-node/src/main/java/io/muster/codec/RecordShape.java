@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.BitSet;
@@ -32,6 +33,7 @@ final class RecordShape implements Shape<Object> {
     private boolean mutable;
     private Members members;
     private Access.Factory factory;
+    private ConstructorRestore restore;
 
     // The cached result of isPlain(), or null. Racing threads may compute it twice.
     private volatile @Nullable Boolean plain;
@@ -53,11 +55,18 @@ final class RecordShape implements Shape<Object> {
         factory = arguments -> {
             throw new IllegalStateException(name + " is not complete");
         };
+        restore = new ConstructorRestore(type, members, factory, List.of());
     }
 
     void complete(List<Members.Member> components, Access.Factory canonical) {
+        complete(components, canonical, List.of());
+    }
+
+    /** Completes the codec of a class. {@code fields} has the field of each member. */
+    void complete(List<Members.Member> components, Access.Factory canonical, List<Field> fields) {
         members = new Members(name, components, removed, added);
         factory = canonical;
+        restore = new ConstructorRestore(type, members, canonical, fields);
     }
 
     /** Records that the encoded class has a non-final field, so that its instances are not treated as immutable. */
@@ -93,19 +102,15 @@ final class RecordShape implements Shape<Object> {
     @Override
     public Object read(Unpacker in) {
         long position = in.position();
-        @Nullable Object[] values = members.read(in, null);
+        boolean[] stored = new boolean[members.count()];
+        @Nullable Object[] values = members.read(in, null, stored);
         Restorer restorer = in.restorer();
         try {
-            Object made = factory.make(values);
             // A constructor may copy an argument, but the field may since have been given another object.
-            return restorer != null && (mutable || restorer.hasNotes()) ? members.set(made, values) : made;
+            return restorer == null
+                    ? factory.make(values)
+                    : restore.make(restorer, values, stored, mutable || restorer.hasNotes());
         } catch (RuntimeException e) {
-            // A write may have brought the object into a state in which it cannot be constructed.
-            Access.Factory blank =
-                    restorer != null && !type.isRecord() ? BlankInstances.withoutConstructor(type) : null;
-            if (blank != null) {
-                return members.set(blank.make(), values);
-            }
             // The exception may quote a sensitive value.
             boolean open = SensitiveMembers.of(this).isEmpty();
             throw new MalformedValueException(

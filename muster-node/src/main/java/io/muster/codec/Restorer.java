@@ -2,10 +2,13 @@ package io.muster.codec;
 
 import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link Note}s of a snapshot while its values are decoded. It belongs to one {@link Unpacker}. */
@@ -18,6 +21,9 @@ final class Restorer {
 
     /** The objects of a constructor into which shared objects are decoded, by id. */
     private final Map<Integer, Object> initials = new HashMap<>();
+
+    /** The collections and maps among the shared objects. */
+    private final Set<Object> sharedContainers = Collections.newSetFromMap(new IdentityHashMap<>());
 
     // The field that is being read.
     private List<Note> notes = List.of();
@@ -52,6 +58,15 @@ final class Restorer {
     /** Returns whether the current field has notes. It was then written by a release that notes all that it can. */
     boolean hasNotes() {
         return !notes.isEmpty();
+    }
+
+    /** Returns whether a decoded collection or map has other references. */
+    boolean isShared(Object container) {
+        return sharedContainers.contains(container);
+    }
+
+    Wrappers.Unwrapped unwrap(Object value) {
+        return wrappers.unwrap(value);
     }
 
     /** Returns true, once, if the next container is to be decoded as a plain sequence, whatever its tag says. */
@@ -137,6 +152,9 @@ final class Restorer {
         }
         if (value != null && note.id() != 0) {
             decoded.putIfAbsent(note.id(), new Decoded(value, shape));
+            if (isContainer(shape)) {
+                sharedContainers.add(value);
+            }
         }
         return value;
     }
@@ -162,6 +180,14 @@ final class Restorer {
                 home != null && (!note.wrappers().isEmpty() || declared(shape).isInstance(home));
         if (home != null && homeFits && ContainerForms.replaceContent(home, content, note.capacity())) {
             return home;
+        }
+        if (home == null
+                && model != null
+                && note.has(Note.REFILL)
+                && note.wrappers().equals(model.names())
+                && ContainerForms.replaceContent(model.target(), content, note.capacity())
+                && HashTables.capacity(model.target()) == note.capacity()) {
+            return model.target();
         }
         Object made = note.form().isEmpty() || note.form().equals(ContainerForms.VIEW)
                 ? null

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -145,6 +146,7 @@ final class StateSurvey implements LiveState.Survey {
         private final List<Note> notes = new ArrayList<>();
 
         private @Nullable NotedWriter writer;
+        private @Nullable Object behindAccessor;
         private boolean isInitial;
         private int depth;
         private int visited;
@@ -193,6 +195,8 @@ final class StateSurvey implements LiveState.Survey {
 
         @Override
         public void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
+            Object held = behindAccessor != null && size(behindAccessor) == size(value) ? behindAccessor : value;
+            behindAccessor = null;
             if (purpose == Purpose.INSPECTION && ++visited > INSPECTED_MAX) {
                 throw new Enough();
             }
@@ -204,8 +208,7 @@ final class StateSurvey implements LiveState.Survey {
                 return;
             }
             boolean container = Restorer.isContainer(shape);
-            Wrappers.Unwrapped unwrapped =
-                    container ? wrappers.unwrap(value) : new Wrappers.Unwrapped(value, List.of());
+            Wrappers.Unwrapped unwrapped = container ? wrappers.unwrap(held) : new Wrappers.Unwrapped(value, List.of());
             Object target = unwrapped.target();
             if (depth == 0 && container && isConstant(shape, value, unwrapped)) {
                 return;
@@ -225,7 +228,12 @@ final class StateSurvey implements LiveState.Survey {
             Note note = container
                     ? valueNotes.ofContainer(unwrapped, initialOf(value, initial), changes)
                     : valueNotes.ofObject(shape, value, changes);
-            if (container && known == null && !hasPlainKeys(shape)) {
+            if (note == Note.NONE && held.getClass() != value.getClass()) {
+                // The tag in the encoding describes the result of the accessor.
+                String form = ContainerForms.of(target);
+                note = form == null ? note : Note.of(0, form);
+            }
+            if (container && known == null && purpose != Purpose.ROLLBACK && !hasPlainKeys(shape)) {
                 ValueNotes.checkKeys(
                         target, purpose == Purpose.INSPECTION ? INSPECTED_MAX : Integer.MAX_VALUE, changes);
             }
@@ -234,6 +242,11 @@ final class StateSurvey implements LiveState.Survey {
             repeated += known == null ? 0 : 1;
             descend(out, note.has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
             repeated -= known == null ? 0 : 1;
+        }
+
+        @Override
+        public void behindAccessor(@Nullable Object held) {
+            behindAccessor = held;
         }
 
         @Override
@@ -284,6 +297,10 @@ final class StateSurvey implements LiveState.Survey {
                     value == initial || (depth == 0 ? state.hasOwnInitial(index) : !sharedInitials.contains(initial));
             return new ValueNotes.Initial(wrappers.unwrap(initial), refillable, depth == 0);
         }
+    }
+
+    private static int size(Object value) {
+        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : -1;
     }
 
     private static boolean hasIdentity(Object target, boolean container) {

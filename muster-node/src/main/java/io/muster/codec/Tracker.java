@@ -18,6 +18,9 @@ interface Tracker {
     /** Receives the objects that a constructor puts into several fields or instances, before its class is written. */
     default void sharedInitials(List<Object> objects) {}
 
+    /** Learns what a record holds in place of the next value, which its accessor may have copied or wrapped. */
+    default void behindAccessor(@Nullable Object held) {}
+
     /** Learns that the next value is null in place of an {@code Optional}, which is decoded as an empty one. */
     default void nullOptional() {}
 

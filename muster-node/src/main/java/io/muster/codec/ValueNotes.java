@@ -131,7 +131,11 @@ final class ValueNotes {
                 && value.names().isEmpty()
                 && form.equals(CollectionForms.name(target))
                 && HashTables.followsFromContent(target);
-        return tagSuffices ? Note.NONE : explicit(value, initial, form);
+        if (tagSuffices) {
+            return Note.NONE;
+        }
+        Note note = explicit(value, initial, form);
+        return refilled && !initial.exact() && note.capacity() > 0 ? note.with(Note.REFILL) : note;
     }
 
     private Note withoutForm(Wrappers.Unwrapped value, Initial initial, Consumer<String> changes) {
@@ -210,7 +214,14 @@ final class ValueNotes {
     static void checkKeys(Object container, int limit, Consumer<String> changes) {
         Collection<?> keys =
                 container instanceof Map<?, ?> map ? map.keySet() : container instanceof Set<?> set ? set : List.of();
-        if (!keys.stream().limit(limit).allMatch(keys::contains)) {
+        boolean found;
+        try {
+            found = keys.stream().limit(limit).allMatch(keys::contains);
+        } catch (RuntimeException | StackOverflowError e) {
+            // The key could be compared when it was added. If it now has a cycle, the encoder reports that.
+            found = false;
+        }
+        if (!found) {
             changes.accept(
                     "a key has changed since it was added, and is found again. Remove a key before you change it");
         }
