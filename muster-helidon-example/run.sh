@@ -72,7 +72,7 @@ start_node() {
     local id=n$1
     # Job control gives the node a process group of its own, so that Ctrl-C reaches only this script.
     set -m
-    MUSTER_MANAGEMENT_ADMIN_TOKEN=$(cat "$data/token") "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
+    MUSTER_MANAGEMENT_ADMIN_TOKEN=$(cat "$data/token") "$java" -Xmx256m -XX:+UseSerialGC \
         -Dserver.port=$((http_base + $1)) -Dmuster.node.id="$id" -Dmuster.node.port=$((cluster_base + $1)) \
         ${peers:+"-Dmuster.peers=$peers"} -Dmuster.data.dir="$data/$id" -Dmuster.auth.secret-file="$data/secret" \
         -jar "$jar" </dev/null >"$data/$id.log" 2>&1 &

@@ -9,4 +9,4 @@ USER 10001
 VOLUME /data
 EXPOSE 8080 9993
 # No shell, so that SIGTERM reaches the JVM and the node transfers leadership.
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=70", "-XX:+ExitOnOutOfMemoryError", "-jar", "/app/muster-helidon-example.jar"]
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=70", "-jar", "/app/muster-helidon-example.jar"]

@@ -49,7 +49,12 @@ final class CommandRunner {
 
     private byte[] invoke(byte[] command, EntryContext context) {
         running = command;
-        return handler.apply(command, context);
+        try {
+            return handler.apply(command, context);
+        } catch (OutOfMemoryError e) {
+            HeapReserve.release();
+            throw e;
+        }
     }
 
     /** Checks a command for parts that the code lacks. That decodes it, which runs constructors of the application. */

@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import io.muster.apply.HeapReserve;
 import io.muster.apply.VoidDecision;
 import io.muster.apply.WriteFailedException;
 import io.muster.node.call.RepeatedWrites;
@@ -88,6 +89,7 @@ public final class ApplyGate {
 
     /** Connects the gate. Must be called before the first entry is applied. */
     public void open(String group, int id, Recovery recovery) {
+        HeapReserve.fill();
         attention = recovery.open(group, id, this);
     }
 
@@ -292,6 +294,7 @@ public final class ApplyGate {
             stop = known != null && known.entry.index() <= index ? null : known;
         }
         if (waiting != null) {
+            HeapReserve.fill();
             waiting.complete(true);
         }
     }

@@ -1,5 +1,6 @@
 package io.muster.node.voiding;
 
+import io.muster.apply.WriteFailedException;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.StateRebuild;
 import io.muster.raft.Entry;
@@ -27,6 +28,7 @@ final class Rebuilder {
     private long from;
     private volatile long next;
     private int failures;
+    private @Nullable String problem;
     private long retryAt;
 
     Rebuilder(GuardedGroup group) {
@@ -48,6 +50,9 @@ final class Rebuilder {
                     failures == 0 ? Level.WARNING : Level.DEBUG,
                     StopRecovery.CODE + " cannot rebuild the state of group " + group.name(),
                     running.exceptionNow());
+            problem = running.exceptionNow() instanceof WriteFailedException failure
+                    ? failure.detail() + " at index " + failure.index()
+                    : running.exceptionNow().getClass().getName();
             retryAt = group.now() + (RETRY_NANOS << Math.min(failures++, DOUBLINGS_MAX));
             rebuild = null;
         } else if (running.isDone() && running.resultNow()) {
@@ -85,6 +90,12 @@ final class Rebuilder {
     private void track(CompletableFuture<Boolean> step, Runnable wake) {
         running = step;
         var unused = step.whenComplete((ended, failure) -> wake.run());
+    }
+
+    /** Returns why the last rebuild has failed, without any data of the state, or null if none has. */
+    @Nullable
+    String problem() {
+        return problem;
     }
 
     /** Returns whether the state is dirty, and no rebuild that could still succeed at once is under way. */

@@ -321,6 +321,10 @@ final class StopRecovery {
     }
 
     private String outlook() {
+        if (decision != null && rebuilder.problem() != null) {
+            return "The write is voided, but the state cannot be rebuilt: " + rebuilder.problem()
+                    + ". Unless another replica has it, restart this node with the cause removed";
+        }
         if (!donors().isEmpty() && stop != null) {
             return "It takes the state of " + donors().getFirst();
         }

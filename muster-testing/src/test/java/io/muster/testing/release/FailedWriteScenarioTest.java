@@ -221,4 +221,29 @@ class FailedWriteScenarioTest {
         cluster.rollOut(Build.B);
         assertHistory(bad, false);
     }
+
+    @Test
+    void theStatusNamesAnEarlierWriteThatFailsInTheRebuild() {
+        start(Map.of());
+        long earlier = cluster.overflowingOn(id -> false);
+        cluster.sim.await(cluster.submit(leader, earlier, null));
+        cluster.sim.runFor(Duration.ofSeconds(1));
+        cluster.overflows.put(earlier, id -> true);
+        failure(cluster.submit(leader, cluster.overflowingOn(id -> true), null));
+        cluster.await("the reason", () -> reason(leader).contains("cannot be rebuilt: append threw"));
+
+        cluster.overflows.remove(earlier);
+        cluster.deploy(other, Build.A);
+        assertHistory(earlier, true);
+    }
+
+    @Test
+    void aDeploymentWhileTheGroupWaitsLosesNoAnsweredWrite() {
+        start(Map.of("muster.release", "auto"));
+        cluster.sim.stop(other);
+        long bad = cluster.overflowingOn(id -> true);
+        failure(cluster.submit(leader, bad, null));
+        List.of(follower, leader, other).forEach(id -> cluster.deploy(id, Build.B));
+        assertHistory(bad, false);
+    }
 }
