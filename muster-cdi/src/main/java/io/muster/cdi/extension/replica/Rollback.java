@@ -17,6 +17,7 @@ final class Rollback {
     private final ReplicaInstances instances;
     private final Map<String, BeanState> states;
     private final Set<BeanState> included = new HashSet<>();
+    private final List<ReplicatedBean<?>> owners = new ArrayList<>();
     private final List<Saved> saved = new ArrayList<>();
 
     /** Beans that were saved together, so that the objects they share stay shared. */
@@ -49,6 +50,7 @@ final class Rollback {
         BeanState state = Objects.requireNonNull(states.get(bean.name()));
         if (!included.contains(state) && !beans.contains(state)) {
             beans.add(state);
+            owners.add(bean);
             instances.injectedInto(bean).forEach(other -> collect(other, beans));
         }
     }
@@ -60,5 +62,7 @@ final class Rollback {
             Unpacker in = new Unpacker(each.bytes());
             each.beans().forEach(state -> state.read(in));
         }
+        // A cache may hold what the write has put there, or objects that the restore has replaced.
+        owners.forEach(instances::resetCaches);
     }
 }

@@ -117,6 +117,10 @@ public final class LocalValueCheck {
         Set<Field> caches = new HashSet<>(cached);
         caches.removeIf(field -> !written.contains(field) || !canReset(field));
         written.removeAll(caches);
+        if (!caches.isEmpty()) {
+            // A field that only reads change may record that a cache is filled.
+            cached.stream().filter(this::canReset).forEach(caches::add);
+        }
         if (!savesItself(bean) && !written.isEmpty()) {
             local.changed().retainAll(written);
             table.reads().values().forEach(read -> analyze(read, new HashSet<>())
