@@ -135,6 +135,10 @@ final class ConstructorRestore {
                     && (synchronizes || Modifier.isFinal(fields.get(member).getModifiers()))
                     && own.equals(decoded);
         }
+        if (form == null) {
+            // It may be a view of the decoded one, and must then not be cleared.
+            return sameSequence(own, decoded);
+        }
         int capacity = HashTables.capacity(read.target());
         return (sameSequence(own, decoded) && HashTables.capacity(made.target()) == capacity)
                 || refills(made.target(), read.target(), capacity);

@@ -252,7 +252,7 @@ public final class LiveState {
                 List<Note> ofField = notes.get(i);
                 restorer.begin(in, ofField, subclasses);
                 boolean noted = !ofField.isEmpty() && ofField.getFirst().position() == 0;
-                fields.get(place).read(in, instance, initial[place], noted);
+                fields.get(place).read(in, instance, initial[place], noted ? ofField.getFirst() : null);
                 restorer.begin(in, List.of(), subclasses);
                 absent.remove(fields.get(place).names().current());
             } else if (removed.skip(in, removedName(ids.get(i)))) {

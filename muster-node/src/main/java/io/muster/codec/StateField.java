@@ -78,19 +78,27 @@ public final class StateField {
      * object that the constructor created, instead of replacing that object.
      *
      * @param initial the value that the constructor gave the field
-     * @param noted whether the value has a {@link Note}, which has decided whether that object is kept
+     * @param note the note of the value, which has decided whether that object is kept, or null
      */
-    void read(Unpacker in, Object instance, @Nullable Object initial, boolean noted) {
+    void read(Unpacker in, Object instance, @Nullable Object initial, @Nullable Note note) {
         Object value = codec.refill(in, initial);
         boolean moved = isFinal()
-                && !noted
                 && value != null
                 && initial != null
-                && (value == initial || codec.move(value, initial));
+                && (value == initial || (note == null ? codec.move(value, initial) : refills(initial, value, note)));
         Object restored = moved ? initial : value;
         if (!isFinal() || restored != getter.get(instance)) {
             Access.setter(field).set(instance, restored);
         }
+    }
+
+    /** A build in which the field was not final may have put another kind of collection there. */
+    @SuppressWarnings("ReferenceEquality") // a list that was decoded in place must not be cleared
+    private static boolean refills(Object initial, Object value, Note note) {
+        Wrappers wrappers = new Wrappers();
+        return note.id() == 0
+                && (wrappers.unwrap(initial).target() == wrappers.unwrap(value).target()
+                        || ContainerForms.replaceContent(initial, value, 0));
     }
 
     /** Returns the digest of a small value, and of a large one only its number of elements. */

@@ -209,6 +209,54 @@ class ConstructorRestoreTest {
         assertEquals(List.of(3, 17), List.copyOf(restored.sessions.getFirst().ids));
     }
 
+    static class Replacing {
+        List<String> names = new ArrayList<>();
+    }
+
+    static class Modifying {
+        final List<String> names = new ArrayList<>();
+    }
+
+    @Test
+    void aFieldThatHasBecomeFinalKeepsTheListOfItsConstructor() {
+        Modifying restored = restore(new Modifying(), save(new Replacing(), bean -> bean.names = List.of("ann")));
+        restored.names.add("bob");
+        assertEquals(List.of("ann", "bob"), restored.names);
+    }
+
+    static class Unmodifiable {
+        List<String> names = Collections.unmodifiableList(new ArrayList<>(List.of("ann")));
+    }
+
+    static class Synchronizing {
+        final List<String> names = Collections.synchronizedList(new ArrayList<>());
+    }
+
+    @Test
+    void aListThatIsAlreadyInsideTheWrapperOfItsFieldIsNotCleared() {
+        byte[] snapshot = save(
+                new Unmodifiable(), bean -> bean.names = Collections.unmodifiableList(new ArrayList<>(List.of("bob"))));
+        assertEquals(List.of("bob"), restore(new Synchronizing(), snapshot).names);
+    }
+
+    static class Checked {
+        Set<String> names;
+
+        Checked(Set<String> names) {
+            this.names = Collections.checkedSet(names, String.class);
+        }
+    }
+
+    static class Holder {
+        Checked checked = new Checked(Set.of());
+    }
+
+    @Test
+    void aConstructorMayKeepAViewOfItsArgument() {
+        Holder restored = restarted(Holder::new, bean -> bean.checked.names = new HashSet<>(Set.of("ann")));
+        assertEquals(Set.of("ann"), restored.checked.names);
+    }
+
     /** Equal by its name, and ordered by its time. */
     record Job(String name, int time) implements Comparable<Job> {
         @Override
