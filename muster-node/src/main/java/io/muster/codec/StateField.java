@@ -3,6 +3,7 @@ package io.muster.codec;
 import io.muster.Sensitive;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /** A state field of an object, with its id, accessors and codec. */
@@ -28,6 +29,11 @@ public final class StateField {
     /** Returns the simple names of the declaring class and of the field, separated by a dot. */
     public String id() {
         return owner.current() + "." + names.current();
+    }
+
+    /** Returns the declared type of the field. */
+    public Type type() {
+        return field.getGenericType();
     }
 
     /**

@@ -12,6 +12,7 @@ import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.replica.RollbackCheck;
 import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
@@ -89,11 +90,13 @@ public final class MusterLifecycle {
             Problems problems,
             Consumer<RuntimeException> onFailure) {
         InterceptorCheck check = new InterceptorCheck(container, interceptors, problems);
+        RollbackCheck rollbacks = new RollbackCheck(container, deployment.byClass());
         for (ReplicatedBean<?> bean : deployment.beans()) {
             check.check(bean);
             check.checkDecorators(bean);
             try {
                 ReplicaInstances.validate(bean, container, targets, deployment.byClass(), problems);
+                rollbacks.check(bean, problems);
             } catch (RuntimeException e) {
                 onFailure.accept(e);
             }
