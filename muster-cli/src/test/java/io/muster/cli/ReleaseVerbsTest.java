@@ -144,7 +144,8 @@ class ReleaseVerbsTest {
     void anUndoBeginsWithTheNodeWhoseTrialHasFailed() {
         try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
             startAll(cluster, Builds.Doubling::new);
-            cluster.on("n1").add("tea", 5);
+            // The trial uses the state that n3 has when it stops.
+            cluster.on("n3").add("tea", 5);
             cluster.deploy("n3", new Builds.Plain());
             awaitWarning(cluster, "n3", "MUSTER-0611");
 
@@ -159,7 +160,7 @@ class ReleaseVerbsTest {
     void anOldNodeShowsAndEndsTheWaitOfASlowSwitch() {
         try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
             startAll(cluster, Builds.Saving::new);
-            cluster.on("n1").add("tea", 5);
+            cluster.on("n3").add("tea", 5);
             deploySlowBuild(cluster);
             String next = release(cluster, "n2").next();
 

@@ -105,7 +105,7 @@ class FrozenTest {
         LiveState live = state(changing);
         String text = "x".repeat(1 << 10);
         for (int i = 0; i < Frozen.BYTES_MAX >> 10; i++) {
-            changing.lists.put(i, List.of(text));
+            changing.lists.put(i, new ArrayList<>(List.of(text)));
             if (i == MANY) {
                 Frozen some = Objects.requireNonNull(Frozen.of(live::write));
                 assertTrue(some.bytes() > (long) MANY << 10, "packed at once: " + some.bytes());
