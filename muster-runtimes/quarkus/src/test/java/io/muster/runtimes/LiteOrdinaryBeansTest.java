@@ -52,6 +52,7 @@ class LiteOrdinaryBeansTest {
         @Inject
         Clock clock;
 
+        @SuppressWarnings("UnusedVariable") // Muster reads it as state.
         private long value;
 
         @Write
