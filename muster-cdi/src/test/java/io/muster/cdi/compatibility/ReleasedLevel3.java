@@ -168,7 +168,7 @@ final class ReleasedLevel3 {
         for (String key : List.of("pure", "asked", "checkpoint")) {
             awaitEqual(WorkflowState.WAITING, () -> errand(node, key).describe().state());
         }
-        awaitEqual(3L, () -> highestShardLevel(cluster));
+        awaitEqual(true, () -> highestShardLevel(cluster) >= 3);
         errand(node, "pure").signal("go", ",");
         assertTrue(errand(node, "pure")
                 .awaitPublished("value", String.class, value -> true, TIMEOUT)
@@ -189,7 +189,7 @@ final class ReleasedLevel3 {
         assertEquals(OptionalInt.of(1), all.latch("latch").count());
         // A party counts for only 10 s after its node has died.
         awaitEqual(0, all.barrier("barrier")::waiting);
-        awaitEqual(3L, () -> highestShardLevel(cluster));
+        awaitEqual(true, () -> highestShardLevel(cluster) >= 3);
         assertEquals(
                 Optional.of("pure then, then then"),
                 node.workflows().execution("errand", "pure").published("value", String.class));

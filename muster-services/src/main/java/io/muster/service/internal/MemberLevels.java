@@ -16,8 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * sends. A service raises its level by itself, so it needs an answer from every member.
  */
 public final class MemberLevels {
+    /** The usual wait for the answers. */
+    public static final Duration WAIT = Duration.ofMillis(100);
+
     private static final Duration ASK_EVERY = Duration.ofMillis(200);
-    private static final Duration WAIT = Duration.ofMillis(100);
 
     private final MusterNode node;
     private final String topic;
@@ -41,6 +43,11 @@ public final class MemberLevels {
 
     /** Returns a member that has not confirmed a level, which may be below that of this build. */
     public Optional<String> unconfirmed(List<Member> members, int needed) {
+        return unconfirmed(members, needed, WAIT);
+    }
+
+    /** Returns a member that has not confirmed a level within a given wait. A later call takes later answers. */
+    public Optional<String> unconfirmed(List<Member> members, int needed, Duration wait) {
         List<String> others = members.stream()
                 .filter(member ->
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
@@ -48,7 +55,7 @@ public final class MemberLevels {
                 .toList();
         Map<String, CompletableFuture<byte[]>> round = ask(others, needed);
         Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new)), WAIT);
+                node.host(), CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new)), wait);
         return round.entrySet().stream()
                 .filter(answer -> !confirms(answer.getValue(), needed))
                 .map(Map.Entry::getKey)

@@ -70,26 +70,37 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.hasRoom(shard, bytes - shards.maxBytes() / 8, options().timeout());
     }
 
-    /** Returns the command level of a shard, or 1 if that is not known. */
+    /** Returns a command level that a shard has reached. It is exact up to level 2, and 1 if it is not known. */
     public int level(ShardId shard) {
         shards.awaitReplay(shard, options().timeout());
-        return shards.level(shard);
+        return shards.level(shard, 2);
     }
 
     /** Returns whether a shard has command level 2, after a wait of some seconds if this node has just begun to ask. */
     public boolean awaitLevel2(ShardId shard) {
+        return awaitLevel(shard, 2);
+    }
+
+    /** Like {@link #awaitLevel2}, for any level. */
+    public boolean awaitLevel(ShardId shard, int level) {
         verify(shard.group());
         shards.awaitReplay(shard, options().timeout());
-        return shards.awaitLevel2(shard);
+        return shards.awaitLevel(shard, level);
     }
 
     /** Throws {@link ServiceException} unless a shard has command level 2, which a feature needs. */
     public void requireLevel2(ShardId shard, String feature) {
-        if (!awaitLevel2(shard)) {
+        requireLevel(shard, 2, feature);
+    }
+
+    /** Like {@link #requireLevel2}, for any level. */
+    public void requireLevel(ShardId shard, int level, String feature) {
+        if (!awaitLevel(shard, level)) {
             throw new ServiceException(
                     "MUSTER-0871",
                     ServiceException.Reason.UNAVAILABLE,
-                    feature + " needs command level 2, and " + shard.name() + " reaches it only when all members have"
+                    feature + " needs command level " + level + ", and " + shard.name()
+                            + " reaches it only when all members have"
                             + " run this release together: start or upgrade the others");
         }
     }

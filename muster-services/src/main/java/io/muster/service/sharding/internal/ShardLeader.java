@@ -71,14 +71,6 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.level();
     }
 
-    /** Returns whether the shard has level 3. If not, it is raised as soon as all members support that. */
-    public boolean requestLevel3() {
-        if (level() < 3) {
-            tenure.wantNewestLevel();
-        }
-        return level() >= 3;
-    }
-
     /** Returns whether this node is shutting down. Work that fails now may have failed for that reason alone. */
     public boolean stopping() {
         return tenure.shards().stopping();

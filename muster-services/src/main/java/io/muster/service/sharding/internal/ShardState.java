@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level that the shards reach by themselves. */
-    static final int LEVEL = 2;
-
-    /** The level that a shard reaches when a part asks for it, so the older release can read its data until then. */
-    static final int NEWEST_LEVEL = 3;
+    static final int LEVEL = 4;
 
     /** Leaves room for a billion numbers in each second between two recoveries. */
     private static final int NUMBER_BITS = 30;
@@ -73,7 +70,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public int level() {
-        return NEWEST_LEVEL;
+        return LEVEL;
     }
 
     /** A part's command is sent only after the shard has reached its level, so it is never withheld. */

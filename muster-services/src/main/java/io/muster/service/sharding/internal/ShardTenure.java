@@ -23,7 +23,6 @@ final class ShardTenure {
     private volatile boolean draining;
     private volatile boolean attempted;
     private volatile int level = 1;
-    private volatile boolean wantsNewestLevel;
 
     ShardTenure(Shards shards, ShardId id, long term, long token, Runnable onEnd) {
         this.shards = shards;
@@ -51,14 +50,6 @@ final class ShardTenure {
 
     int level() {
         return level;
-    }
-
-    void wantNewestLevel() {
-        wantsNewestLevel = true;
-    }
-
-    boolean wantsNewestLevel() {
-        return wantsNewestLevel;
     }
 
     void level(int value) {

@@ -27,25 +27,19 @@ final class ShardUpgrader {
 
     ShardUpgrader(Shards shards) {
         this.shards = shards;
-        this.levels = new MemberLevels(shards.node(), "shard", ShardState.NEWEST_LEVEL);
+        this.levels = new MemberLevels(shards.node(), "shard", ShardState.LEVEL);
         this.warnAt = Waits.deadline(shards.node().host(), WARN_AFTER);
     }
 
     /** Upgrades the shard of a tenure if it can, tells the tenure its level, and records what that level needs. */
     void step(ShardTenure tenure) {
         if (tenure.level() < ShardState.LEVEL) {
-            if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL
-                    && (excludesOldMembers(tenure) || allConfirm())) {
-                upgrade(tenure.id(), ShardState.LEVEL);
+            int current = shards.local(tenure.id(), ShardState::currentLevel);
+            int next = current < ShardState.LEVEL ? reachable(tenure, current) : current;
+            if (next > current) {
+                upgrade(tenure.id(), next);
             }
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
-        }
-        if (tenure.wantsNewestLevel() && tenure.level() == ShardState.LEVEL) {
-            List<Member> members = shards.node().glance(shards.clusterGroup()).members();
-            if (!members.isEmpty() && levels.unconfirmed(members).isEmpty()) {
-                upgrade(tenure.id(), ShardState.NEWEST_LEVEL);
-                tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
-            }
         }
         long window = shards.node().config().sessions().idempotencyWindow().toMillis();
         if (tenure.level() >= 2 && window > 0 && shards.local(tenure.id(), ShardState::keyWindow) != window) {
@@ -54,6 +48,15 @@ final class ShardUpgrader {
                     new ShardCommand.SetKeyWindow(window),
                     shards.options().withForward(false));
         }
+    }
+
+    /** From level 2 on the shard's other work does not wait for the answers of the members. */
+    private int reachable(ShardTenure tenure, int current) {
+        boolean level2 = current >= 2 || excludesOldMembers(tenure) || allConfirm(2, MemberLevels.WAIT);
+        if (level2 && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
+            return ShardState.LEVEL;
+        }
+        return level2 ? 2 : 1;
     }
 
     /** A node of command level 1 cannot join after such a recovery, so an absent member must not delay level 2. */
@@ -71,9 +74,9 @@ final class ShardUpgrader {
     }
 
     /** All members count, because a shard may move to any of them, and all of them read its state. */
-    private boolean allConfirm() {
+    private boolean allConfirm(int level, Duration wait) {
         List<Member> members = shards.node().glance(shards.clusterGroup()).members();
-        Optional<String> unconfirmed = levels.unconfirmed(members, ShardState.LEVEL);
+        Optional<String> unconfirmed = levels.unconfirmed(members, level, wait);
         if (unconfirmed.isPresent()
                 && !Waits.left(shards.node().host(), warnAt).isPositive()
                 && warned.compareAndSet(false, true)) {

@@ -51,7 +51,7 @@ final class Shards {
 
     private final MusterNode node;
     private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
-    private final Set<ShardId> upgraded = ConcurrentHashMap.newKeySet();
+    private final Map<ShardId, Integer> knownLevels = new ConcurrentHashMap<>();
     private final ShardLayout layout;
     private final long maxBytes;
     private final WriteOptions options;
@@ -125,21 +125,18 @@ final class Shards {
         }
     }
 
-    /** Returns the command level of a shard, or 1 if that is not known. */
-    int level(ShardId id) {
-        if (upgraded.contains(id)) {
-            return ShardState.LEVEL;
+    /** Returns a command level that a shard has reached. The shard is asked only if that is below a wanted one. */
+    int level(ShardId id, int wanted) {
+        int known = knownLevels.getOrDefault(id, 1);
+        if (known >= wanted) {
+            return known;
         }
-        int level;
         try {
-            level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, Duration.ZERO));
+            int level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, Duration.ZERO));
+            return knownLevels.merge(id, level, Math::max);
         } catch (ServiceException oldOrAbsentLeader) {
-            return 1;
+            return known;
         }
-        if (level >= ShardState.LEVEL) {
-            upgraded.add(id);
-        }
-        return level;
     }
 
     /**
@@ -154,9 +151,9 @@ final class Shards {
         return Waits.left(node.host(), deadline).isPositive();
     }
 
-    /** Returns whether a shard has level 2. A new cluster reaches it within moments, so the first calls wait. */
-    boolean awaitLevel2(ShardId id) {
-        while (level(id) < 2) {
+    /** Returns whether a shard has a level. A new cluster reaches it within moments, so the first calls wait. */
+    boolean awaitLevel(ShardId id, int level) {
+        while (level(id, level) < level) {
             long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
             if (!Waits.left(node.host(), deadline).isPositive()) {
                 return false;

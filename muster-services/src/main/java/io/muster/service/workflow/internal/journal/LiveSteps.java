@@ -249,7 +249,7 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
-        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && leader.requestLevel3();
+        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && leader.level() >= 3;
         if (!pure && !writer.held().isEmpty()) {
             write(new JournalCommand.Unchanged());
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
 class PureStepsTest extends JournalFixture {
-    private void reachLevel3() throws Exception {
+    private void warmUp() throws Exception {
         start("first use", (wf, work) -> work.draw("x")).join(LIMIT);
         pass(SECOND);
         draws.clear();
@@ -34,7 +34,7 @@ class PureStepsTest extends JournalFixture {
 
     /** Starts a run that holds two results for a second, and then has an effect. */
     private WorkflowHandle<String> startHolding() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> {
             String value = chain(work, 2);
             wf.compensate(() -> work.a("undo " + value));
@@ -51,7 +51,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void tenStepsCommitWithTheEnd() throws Exception {
-        reachLevel3();
+        warmUp();
         long before = entries();
         var run = start("k", (wf, work) -> chain(work, 10));
         assertEquals("x0123456789", run.join(LIMIT));
@@ -60,17 +60,9 @@ class PureStepsTest extends JournalFixture {
     }
 
     @Test
-    void aShardChangesItsLevelOnlyAtTheFirstUse() throws Exception {
-        start("k", (wf, work) -> work.a("x")).join(LIMIT);
-        assertEquals(3 * 2, metric("muster_shard_level"));
-        reachLevel3();
-        assertEquals(3 * 3, metric("muster_shard_level"));
-    }
-
-    @Test
     void stepsAreOrdinaryUntilAllMembersHaveAnswered() throws Exception {
         memberAbsent = true;
-        reachLevel3();
+        warmUp();
         long before = entries();
         assertEquals("x012", start("k", (wf, work) -> chain(work, 3)).join(LIMIT));
         assertEquals(5, entries() - before);
@@ -94,7 +86,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void anEffectWaitsForTheCommitOfTheResultsBeforeIt() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> {
             work.slow(chain(work, 2), 2000);
             return "";
@@ -125,7 +117,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void aReplaySeesTheSameTimeValuesAndWinner() throws Exception {
-        reachLevel3();
+        warmUp();
         scripts.put("x0", (wf, work) -> "child");
         var run = start("k", (wf, work) -> {
             var slow = wf.start(() -> work.slow("slow", 500));
@@ -144,7 +136,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void aFailureIsRecordedWithTheResultsBeforeIt() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> chain(work, 2) + work.draw(""));
         reach(run, WorkflowState.FAILED);
         assertEquals(3, run.history().size());
@@ -156,7 +148,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void aSlowStepDoesNotHoldEarlierResults() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> {
             chain(work, 2);
             work.ponder(5000);
@@ -169,7 +161,7 @@ class PureStepsTest extends JournalFixture {
     @Test
     void resultsBeyondTheCommandSizeTakeSeveralEntries() throws Exception {
         properties.put("muster.limits.command-size", "1KiB");
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> {
             for (int i = 0; i < 21; i++) {
                 work.draw("x".repeat(60));
@@ -185,7 +177,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void anErrorFailsTheStepAndKeepsTheResultsBeforeIt() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> chain(work, 2) + work.draw("overflow"));
         reach(run, WorkflowState.FAILED);
         assertEquals(3, run.history().size());
@@ -194,7 +186,7 @@ class PureStepsTest extends JournalFixture {
 
     @Test
     void aStepThatHangsFailsAtItsTimeout() throws Exception {
-        reachLevel3();
+        warmUp();
         var run = start("k", (wf, work) -> {
             String value = chain(work, 2);
             wf.compensate(() -> work.a("undo " + value));
