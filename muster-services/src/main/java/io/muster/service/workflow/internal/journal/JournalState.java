@@ -71,7 +71,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
                     case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
                     case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
                     case JournalCommand.ChildEnded child ->
-                        change(tables.keyOf(child.serial()), context, run -> run.childEnded(child));
+                        edit(tables.keyOf(child.serial()), context, run -> new RunChildren(run).ended(child));
                     case JournalCommand.FindChild find -> findChild(find, context);
                     case JournalCommand.Request request -> request(request, context);
                     case JournalCommand.Retry retry -> retry(retry, context);
@@ -95,16 +95,19 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
 
     private JournalReply change(
             @Nullable RunKey key, PartContext<JournalCommand> context, Consumer<Transition> change) {
+        return edit(key, context, run -> change.accept(new Transition(run)));
+    }
+
+    private JournalReply edit(@Nullable RunKey key, PartContext<JournalCommand> context, Consumer<RunEdit> change) {
         Execution run = key == null ? null : tables.executions.find(key);
         if (key == null || run == null) {
             return key != null && tables.closed.contains(key) ? JournalReply.CLOSED : JournalReply.UNKNOWN;
         }
         // The stored key, so that the indexes do not keep a copy from each command.
-        Transition transition =
-                new Transition(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
-        change.accept(transition);
-        transition.save();
-        return transition.droppedResult ? JournalReply.FULL : JournalReply.OK;
+        RunEdit edit = new RunEdit(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
+        change.accept(edit);
+        edit.save();
+        return edit.droppedResult ? JournalReply.FULL : JournalReply.OK;
     }
 
     private JournalReply granted(JournalCommand.Granted granted, PartContext<JournalCommand> context) {
@@ -157,11 +160,11 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
         if (copy == null || refusal != null) {
             return refusal == null ? JournalReply.UNKNOWN : JournalReply.refused(refusal);
         }
-        RunRewind rewind = reopen(retry.key(), copy, context);
-        if (!rewind.retry(retry.slot())) {
+        RunEdit run = reopen(retry.key(), copy, context);
+        if (!new RunRewind(run).retry(retry.slot())) {
             return change(retry.key(), context, Transition::resume);
         }
-        rewind.save();
+        run.save();
         return JournalReply.OK;
     }
 
@@ -171,17 +174,17 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
         if (copy == null || refusal != null) {
             return refusal == null ? JournalReply.UNKNOWN : JournalReply.refused(refusal);
         }
-        RunRewind rewind = reopen(restart.key(), copy, context);
-        rewind.restart(restart.version());
-        rewind.save();
+        RunEdit run = reopen(restart.key(), copy, context);
+        new RunRewind(run).restart(restart.version());
+        run.save();
         return JournalReply.OK;
     }
 
-    private RunRewind reopen(RunKey key, JournalTables.Copy copy, PartContext<JournalCommand> context) {
+    private RunEdit reopen(RunKey key, JournalTables.Copy copy, PartContext<JournalCommand> context) {
         if (copy.execution().state().closed()) {
             tables.reopen(key, copy);
         }
-        return new RunRewind(tables, context, key, copy.execution());
+        return new RunEdit(tables, context, key, copy.execution());
     }
 
     private JournalReply delete(RunKey key) {

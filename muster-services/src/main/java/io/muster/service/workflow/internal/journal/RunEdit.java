@@ -13,13 +13,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A working copy of an execution's row, and the changes to its journal that keep that row in step. */
-abstract class RunEdit {
+final class RunEdit {
     /** Dropping a result of at most this size would save nothing. */
     private static final int SMALL_RESULT = 256;
 
     final JournalTables tables;
     final PartContext<JournalCommand> context;
     final RunKey key;
+    final SignalBuffer signals;
     private final Execution before;
     final long now;
     Origin origin;
@@ -57,6 +58,7 @@ abstract class RunEdit {
         this.context = context;
         this.key = key;
         this.before = before;
+        signals = new SignalBuffer(tables, key);
         now = context.entry().time().toEpochMilli();
         origin = before.origin();
         state = before.state();
@@ -79,12 +81,12 @@ abstract class RunEdit {
     }
 
     /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
-    final boolean atLevel2() {
+    boolean atLevel2() {
         return context.level() >= 2;
     }
 
     /** Returns the row as it is now. */
-    final Execution row() {
+    Execution row() {
         return new Execution(
                 origin,
                 state,
@@ -108,11 +110,11 @@ abstract class RunEdit {
                 extras.stored());
     }
 
-    final RunTickets tickets() {
+    RunTickets tickets() {
         return new RunTickets(this);
     }
 
-    final void save() {
+    void save() {
         tickets().settle(before.serial());
         Execution after = row();
         if (state.closed()) {
@@ -132,20 +134,21 @@ abstract class RunEdit {
         return slots >= JournalTables.SLOTS_MAX / 2 || size >= JournalTables.BYTES_MAX / 2;
     }
 
-    final Slot.Key at(int slot) {
+    Slot.Key at(int slot) {
         return new Slot.Key(origin.serial(), slot);
     }
 
-    final @Nullable Slot slot(int slot) {
+    @Nullable
+    Slot slot(int slot) {
         return tables.slots.find(at(slot));
     }
 
-    final boolean done(int slot) {
+    boolean done(int slot) {
         Slot row = slot(slot);
         return row != null && row.done();
     }
 
-    final void put(int slot, Slot given) {
+    void put(int slot, Slot given) {
         Slot old = slot(slot);
         Slot row = lacksRoom(old, given) ? withoutResult(given) : given;
         if (atLevel2() && row.trace() == null) {
@@ -169,7 +172,7 @@ abstract class RunEdit {
     }
 
     /** Returns the trace of a step, or a first one. A row of command level 1 is older than any retry. */
-    final StepTrace traceOf(int slot, @Nullable Slot old) {
+    StepTrace traceOf(int slot, @Nullable Slot old) {
         if (old == null) {
             return new StepTrace(now, null, extras.roundOf(slot), null);
         }
@@ -196,14 +199,14 @@ abstract class RunEdit {
     }
 
     /** Removes the slots from one on. */
-    final void truncate(int from) {
+    void truncate(int from) {
         for (int i = from; i < length; i++) {
             remove(i);
         }
         length = from;
     }
 
-    final void remove(int slot) {
+    void remove(int slot) {
         Slot old = tables.slots.remove(at(slot));
         tickets().release(slot);
         bytes -= old == null ? 0 : old.weight();
@@ -212,24 +215,24 @@ abstract class RunEdit {
     }
 
     /** Shortens the journal to its last row. */
-    final void trimLength() {
+    void trimLength() {
         while (length > 0 && slot(length - 1) == null) {
             length--;
         }
     }
 
-    final void scheduleDeadline() {
+    void scheduleDeadline() {
         long deadline = extras.given().deadline();
         if (deadline != 0) {
             tables.timers.set(at(JournalTables.DEADLINE), Instant.ofEpochMilli(deadline));
         }
     }
 
-    final RunKey childKey(int slot, Slot row) {
+    RunKey childKey(int slot, Slot row) {
         return new RunKey(row.name(), origin.stepKey(slot, row.round()));
     }
 
-    final void cancelChild(int slot, Slot row) {
+    void cancelChild(int slot, Slot row) {
         if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
             RunKey child = childKey(slot, row);
             context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
@@ -239,7 +242,7 @@ abstract class RunEdit {
         }
     }
 
-    final Slot pending(
+    Slot pending(
             HistoryEntry.Kind kind, String name, Bytes value, @Nullable RecordedArguments arguments, long deadline) {
         return new Slot(
                 kind,
@@ -257,18 +260,18 @@ abstract class RunEdit {
                 null);
     }
 
-    final void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
+    void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
         tables.timers.cancel(at(slot));
         put(slot, old.moved(phase, value, cause, now, context.token()));
     }
 
     /** Gives a pending step its outcome, and lets the code go on if it waits for that. */
-    final void fill(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
+    void fill(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
         move(slot, old, phase, value, cause);
         ended(slot);
     }
 
-    final void ended(int slot) {
+    void ended(int slot) {
         if (await == null) {
             return;
         }
@@ -284,7 +287,7 @@ abstract class RunEdit {
         }
     }
 
-    final void proceed() {
+    void proceed() {
         if (state == WorkflowState.WAITING) {
             state = WorkflowState.RUNNING;
             token = context.token();

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.job.internal.schedule.ScheduleRef;
-import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowMonitor;
@@ -14,35 +13,34 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The changes that end a run during apply: its close, and its continuation as a new one. */
-abstract class RunEnding extends RunEdit {
+final class RunEnding {
     /** A closed execution keeps this much of its unread signals, for operators and for a retry. */
     private static final long UNREAD_BYTES_MAX = 1 << 20;
 
-    final SignalBuffer signals;
+    private final RunEdit run;
 
-    RunEnding(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
-        super(tables, context, key, before);
-        signals = new SignalBuffer(tables, key);
+    RunEnding(RunEdit run) {
+        this.run = run;
     }
 
-    final void endOpenSteps() {
-        for (int i = 0; i < length; i++) {
-            Slot row = slot(i);
+    void endOpenSteps() {
+        for (int i = 0; i < run.length; i++) {
+            Slot row = run.slot(i);
             if (row != null && !row.done()) {
                 // A second request would interrupt the child's own cleanup.
                 if (row.mark() != Slot.Mark.CANCEL_SENT) {
-                    cancelChild(i, row);
+                    run.cancelChild(i, row);
                 }
-                move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
+                run.move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
             }
         }
-        await = null;
+        run.await = null;
     }
 
-    final void end(JournalCommand.End end) {
-        boolean mayContinue = atLevel2() && end.state() != WorkflowState.CANCELLED;
+    void end(JournalCommand.End end) {
+        boolean mayContinue = run.atLevel2() && end.state() != WorkflowState.CANCELLED;
         if (!mayContinue || !deliverLateSignal()) {
-            fault = end.fault();
+            run.fault = end.fault();
             close(end.state(), end.result(), end.failure());
         }
     }
@@ -52,11 +50,11 @@ abstract class RunEnding extends RunEdit {
      * is possible only if the code has since done nothing but look for signals without waiting.
      */
     private boolean deliverLateSignal() {
-        List<String> unread = signals.names();
+        List<String> unread = run.signals.names();
         Set<String> lookedLater = new HashSet<>();
         int look = -1;
-        for (int i = length - 1; i >= 0 && !unread.isEmpty(); i--) {
-            Slot row = slot(i);
+        for (int i = run.length - 1; i >= 0 && !unread.isEmpty(); i--) {
+            Slot row = run.slot(i);
             if (row == null || row.kind() != HistoryEntry.Kind.SIGNAL || row.phase() == Slot.Phase.CANCELLED) {
                 break;
             }
@@ -70,27 +68,27 @@ abstract class RunEnding extends RunEdit {
         if (look < 0 || cancelledSince(look)) {
             return false;
         }
-        for (int i = length - 1; i > look; i--) {
-            Slot row = tables.slots.require(at(i));
+        for (int i = run.length - 1; i > look; i--) {
+            Slot row = run.tables.slots.require(run.at(i));
             if (row.phase() == Slot.Phase.OK) {
-                signals.putBack(row.name(), row.value());
+                run.signals.putBack(row.name(), row.value());
             }
         }
-        truncate(look + 1);
-        Slot row = tables.slots.require(at(look));
-        move(look, row, Slot.Phase.OK, Objects.requireNonNull(signals.take(row.name())), null);
-        compensating = false;
-        extras = extras.with(null, null);
-        lastWait = look + 1;
-        wake = true;
+        run.truncate(look + 1);
+        Slot row = run.tables.slots.require(run.at(look));
+        run.move(look, row, Slot.Phase.OK, Objects.requireNonNull(run.signals.take(row.name())), null);
+        run.compensating = false;
+        run.extras = run.extras.with(null, null);
+        run.lastWait = look + 1;
+        run.wake = true;
         return true;
     }
 
     /** A cancellation takes no slot of its own, and cannot be undone. */
     private boolean cancelledSince(int look) {
-        long time = tables.slots.require(at(look)).time();
+        long time = run.tables.slots.require(run.at(look)).time();
         return IntStream.range(0, look)
-                .mapToObj(this::slot)
+                .mapToObj(run::slot)
                 .anyMatch(row -> row != null
                         && row.time() >= time
                         && (row.phase() == Slot.Phase.CANCELLED || row.mark() == Slot.Mark.CANCEL_SENT));
@@ -98,66 +96,69 @@ abstract class RunEnding extends RunEdit {
 
     /** A repeated start is compared with the first input, and a restart uses it. */
     private void keepFirstInput() {
-        if (atLevel2() && origin.generation() == 0) {
-            firstInput = origin.spec().input();
+        if (run.atLevel2() && run.origin.generation() == 0) {
+            run.firstInput = run.origin.spec().input();
         }
     }
 
-    final void close(WorkflowState end, Bytes value, String reason) {
+    void close(WorkflowState end, Bytes value, String reason) {
         endOpenSteps();
         keepFirstInput();
-        List<String> unread = signals.names();
-        unreadAtEnd = atLevel2() ? signals.oldest(UNREAD_BYTES_MAX) : List.of();
-        signals.clear();
+        List<String> unread = run.signals.names();
+        run.unreadAtEnd = run.atLevel2() ? run.signals.oldest(UNREAD_BYTES_MAX) : List.of();
+        run.signals.clear();
         endRun();
-        state = end;
-        result = value;
-        long deadline = extras.given().deadline();
-        boolean late = end == WorkflowState.CANCELLED && deadline != 0 && deadline <= now;
-        failure = late ? reason + ", at its deadline " + Instant.ofEpochMilli(deadline) : reason;
-        Origin.Parent parent = origin.parent();
+        run.state = end;
+        run.result = value;
+        long deadline = run.extras.given().deadline();
+        boolean late = end == WorkflowState.CANCELLED && deadline != 0 && deadline <= run.now;
+        run.failure = late ? reason + ", at its deadline " + Instant.ofEpochMilli(deadline) : reason;
+        Origin.Parent parent = run.origin.parent();
         if (parent != null) {
-            context.send(parent.shard(), row().endFor(parent, key, atLevel2()));
+            run.context.send(parent.shard(), run.row().endFor(parent, run.key, run.atLevel2()));
         }
-        ScheduleRef schedule = extras.given().schedule();
+        ScheduleRef schedule = run.extras.given().schedule();
         if (schedule != null) {
-            schedule.ended(key.key(), context);
+            schedule.ended(run.key.key(), run.context);
         }
-        stall = atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
-        origin = origin.withInput(
-                atLevel2() && origin.generation() > 0 ? origin.spec().input() : Bytes.EMPTY, null);
-        context.wakeCallers(key);
-        context.wakeWorker(new Notice.Closed(key, end, reason, fault, unread));
+        run.stall = run.atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
+        run.origin = run.origin.withInput(
+                run.atLevel2() && run.origin.generation() > 0
+                        ? run.origin.spec().input()
+                        : Bytes.EMPTY,
+                null);
+        run.context.wakeCallers(run.key);
+        run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread));
     }
 
     /** Removes what is stored under the serial of the run, besides its slots. */
     private void endRun() {
-        tables.timers.cancel(at(JournalTables.DELAY));
-        tables.timers.cancel(at(JournalTables.DEADLINE));
-        tables.attachments.removeCheckpoints(origin.serial());
+        run.tables.timers.cancel(run.at(JournalTables.DELAY));
+        run.tables.timers.cancel(run.at(JournalTables.DEADLINE));
+        run.tables.attachments.removeCheckpoints(run.origin.serial());
     }
 
-    final void continueAsNew(Origin.Spec spec) {
+    void continueAsNew(Origin.Spec spec) {
         endOpenSteps();
         keepFirstInput();
-        truncate(0);
+        run.truncate(0);
         endRun();
-        origin = new Origin(
-                tables.serials.next(),
-                origin.runId(),
-                origin.generation() + 1,
+        run.origin = new Origin(
+                run.tables.serials.next(),
+                run.origin.runId(),
+                run.origin.generation() + 1,
                 spec,
-                origin.inputHash(),
-                origin.started(),
-                now,
-                context.token(),
-                origin.parent());
-        scheduleDeadline();
-        extras = extras.with(null, null);
-        lastWait = 0;
-        failure = "";
-        cancel = cancel == Execution.Cancel.DELIVERED ? Execution.Cancel.NONE : cancel;
-        state = WorkflowState.RUNNING;
-        wake = true;
+                run.origin.inputHash(),
+                run.origin.started(),
+                run.now,
+                run.context.token(),
+                run.origin.parent());
+        run.scheduleDeadline();
+        run.extras = run.extras.with(null, null);
+        run.lastWait = 0;
+        run.failure = "";
+        run.cancel = run.cancel == Execution.Cancel.DELIVERED ? Execution.Cancel.NONE : run.cancel;
+        run.state = WorkflowState.RUNNING;
+        run.wake = true;
     }
 }

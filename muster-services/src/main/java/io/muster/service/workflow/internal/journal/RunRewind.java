@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.ArrayList;
@@ -17,13 +16,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A retry or a restart of one execution, during apply. A closed execution must have been reopened. */
-final class RunRewind extends RunEdit {
+final class RunRewind {
     private static final int REPLACED_MAX = 200;
     private static final long REPLACED_BYTES_MAX = 1 << 20;
     private static final int REPLACED_VALUE_MAX = 4 << 10;
 
-    RunRewind(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
-        super(tables, context, key, before);
+    private final RunEdit run;
+
+    RunRewind(RunEdit run) {
+        this.run = run;
     }
 
     /** Returns why an execution cannot be retried from a slot or, for -1, from its failed step; or null. */
@@ -55,35 +56,34 @@ final class RunRewind extends RunEdit {
 
     /** Takes out the steps that must run again. Returns false, and changes nothing, if a resumption does the same. */
     boolean retry(int chosen) {
-        Execution run = row();
-        Extras.RetryPoint point = Objects.requireNonNullElseGet(extras.retryPoint(), () -> guess(run));
-        if (state == WorkflowState.PARKED && chosen < 0 && (run.undoes() || point.failedSlot() < 0)) {
+        Execution was = run.row();
+        Extras.RetryPoint point = Objects.requireNonNullElseGet(run.extras.retryPoint(), () -> guess(was));
+        if (run.state == WorkflowState.PARKED && chosen < 0 && (was.undoes() || point.failedSlot() < 0)) {
             return false;
         }
-        Extras.Compensations undone = extras.compensations();
-        int cutAt = Math.min(chosen >= 0 ? chosen : point.calls(), undone == null ? length : undone.undoneFrom());
+        Extras.Compensations undone = run.extras.compensations();
+        int cutAt = Math.min(chosen >= 0 ? chosen : point.calls(), undone == null ? run.length : undone.undoneFrom());
         List<Integer> again = stepsToRepeat(point, cutAt);
-        SignalBuffer signals = new SignalBuffer(tables, key);
         for (int slot : again.reversed()) {
-            Slot row = slot(slot);
+            Slot row = run.slot(slot);
             if (row != null
                     && row.kind() == HistoryEntry.Kind.SIGNAL
                     && row.phase() == Slot.Phase.OK
                     && slot != chosen) {
-                signals.putBack(row.name(), row.value());
+                run.signals.putBack(row.name(), row.value());
             }
         }
         SortedMap<Integer, Slot> children = new TreeMap<>();
         for (int slot : again) {
-            Slot row = slot(slot);
+            Slot row = run.slot(slot);
             if (slot < cutAt && row != null && row.kind() == HistoryEntry.Kind.CHILD) {
                 children.put(slot, row);
             }
         }
         SortedMap<Integer, Integer> inFlight = inFlight(chosen >= 0 ? chosen : point.calls());
-        replace(again, run);
-        origin = origin.withInput(Objects.requireNonNull(run.runInput()), origin.parent());
-        firstInput = origin.generation() == 0 ? null : firstInput;
+        replace(again, was);
+        run.origin = run.origin.withInput(Objects.requireNonNull(was.runInput()), run.origin.parent());
+        run.firstInput = run.origin.generation() == 0 ? null : run.firstInput;
         begin(inFlight);
         children.forEach(this::recall);
         return true;
@@ -92,9 +92,9 @@ final class RunRewind extends RunEdit {
     /** A parked execution's activity without a row may have had its effect, so it keeps its key. */
     private SortedMap<Integer, Integer> inFlight(int before) {
         SortedMap<Integer, Integer> rounds = new TreeMap<>();
-        for (int slot = 0; state == WorkflowState.PARKED && slot < before; slot++) {
-            if (slot(slot) == null) {
-                rounds.put(slot, extras.roundOf(slot));
+        for (int slot = 0; run.state == WorkflowState.PARKED && slot < before; slot++) {
+            if (run.slot(slot) == null) {
+                rounds.put(slot, run.extras.roundOf(slot));
             }
         }
         return rounds;
@@ -104,8 +104,8 @@ final class RunRewind extends RunEdit {
         Map<Integer, Integer> seenAt = new HashMap<>();
         point.seen().forEach(seen -> seenAt.put(seen.slot(), seen.calls()));
         List<Integer> again = new ArrayList<>();
-        for (int slot = 0; slot < length; slot++) {
-            Slot row = slot(slot);
+        for (int slot = 0; slot < run.length; slot++) {
+            Slot row = run.slot(slot);
             Integer seen = seenAt.get(slot);
             boolean withdrawn = seen != null && withdrawn(row);
             // A cancellation stands only if the replay repeats it, and a handled failure always does.
@@ -128,24 +128,24 @@ final class RunRewind extends RunEdit {
      * all such children have answered.
      */
     private void recall(int slot, Slot row) {
-        move(slot, row.marked(Slot.Mark.RECALLED), Slot.Phase.PENDING, Bytes.EMPTY, null);
-        RunKey child = childKey(slot, row);
-        Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), slot, row.round());
-        context.send(
-                context.locate(child.type(), child.key()),
+        run.move(slot, row.marked(Slot.Mark.RECALLED), Slot.Phase.PENDING, Bytes.EMPTY, null);
+        RunKey child = run.childKey(slot, row);
+        Origin.Parent parent = new Origin.Parent(run.context.shard(), run.origin.serial(), slot, row.round());
+        run.context.send(
+                run.context.locate(child.type(), child.key()),
                 new JournalCommand.FindChild(child, parent, row.inputHash(), false));
-        state = WorkflowState.WAITING;
-        stall = "the end of the children that it had before the retry";
+        run.state = WorkflowState.WAITING;
+        run.stall = "the end of the children that it had before the retry";
     }
 
     /** Without a record of what the code has seen, only a failure of the last step certainly had no consequences. */
-    private Extras.RetryPoint guess(Execution run) {
-        int steps = run.ownSteps();
-        Slot last = slot(steps - 1);
-        boolean failed = state == WorkflowState.FAILED && last != null && last.phase() == Slot.Phase.FAILED;
+    private Extras.RetryPoint guess(Execution was) {
+        int steps = was.ownSteps();
+        Slot last = run.slot(steps - 1);
+        boolean failed = run.state == WorkflowState.FAILED && last != null && last.phase() == Slot.Phase.FAILED;
         List<Extras.Seen> seen = IntStream.range(0, steps)
-                .filter(slot ->
-                        slot(slot) != null && tables.slots.require(at(slot)).phase() == Slot.Phase.FAILED)
+                .filter(slot -> run.slot(slot) != null
+                        && run.tables.slots.require(run.at(slot)).phase() == Slot.Phase.FAILED)
                 .mapToObj(slot -> new Extras.Seen(slot, slot + 1))
                 .toList();
         return new Extras.RetryPoint(failed ? steps - 1 : -1, steps, seen);
@@ -162,90 +162,100 @@ final class RunRewind extends RunEdit {
 
     /** Begins a new run with the first input; {@code version} is 0 to keep that of the execution. */
     void restart(int version) {
-        Execution run = row();
-        replace(IntStream.range(0, length).boxed().toList(), run);
-        Attachments.Annex annex = tables.attachments.annex(key);
-        if (state.closed()) {
-            new SignalBuffer(tables, key).clear();
-            tables.attachments.remove(key);
+        Execution was = run.row();
+        replace(IntStream.range(0, run.length).boxed().toList(), was);
+        Attachments.Annex annex = run.tables.attachments.annex(run.key);
+        if (run.state.closed()) {
+            run.signals.clear();
+            run.tables.attachments.remove(run.key);
         }
-        tables.attachments.annexes.put(key, new Attachments.Annex(Collections.emptySortedMap(), annex.replaced()));
-        tables.timers.cancel(at(JournalTables.DEADLINE));
+        run.tables.attachments.annexes.put(
+                run.key, new Attachments.Annex(Collections.emptySortedMap(), annex.replaced()));
+        run.tables.timers.cancel(run.at(JournalTables.DEADLINE));
         Origin.Spec spec = new Origin.Spec(
-                version == 0 ? origin.spec().version() : version,
-                origin.spec().retention(),
-                Objects.requireNonNull(run.startedWith()));
+                version == 0 ? run.origin.spec().version() : version,
+                run.origin.spec().retention(),
+                Objects.requireNonNull(was.startedWith()));
         // A parent recognizes its child by the id, and the round keeps the keys of the steps apart.
-        UUID runId = origin.parent() == null ? context.entry().nextUuid() : origin.runId();
-        origin = new Origin(
-                tables.serials.next(), runId, 0, spec, origin.inputHash(), now, now, context.token(), origin.parent());
-        firstInput = null;
-        Extras.Given given = extras.given();
+        UUID runId = run.origin.parent() == null ? run.context.entry().nextUuid() : run.origin.runId();
+        run.origin = new Origin(
+                run.tables.serials.next(),
+                runId,
+                0,
+                spec,
+                run.origin.inputHash(),
+                run.now,
+                run.now,
+                run.context.token(),
+                run.origin.parent());
+        run.firstInput = null;
+        Extras.Given given = run.extras.given();
         // The key of a signal belongs to the run that has received it.
-        extras = Extras.of(
+        run.extras = Extras.of(
                 new Extras.Given(
                         given.attributes(),
                         given.context(),
                         given.deadline(),
                         "",
-                        tickets().forRestart(),
+                        run.tickets().forRestart(),
                         given.schedule()),
-                extras.round());
-        status = "";
+                run.extras.round());
+        run.status = "";
         begin(Collections.emptySortedMap());
     }
 
     /** Moves steps from the journal to the history of replaced ones. */
-    private void replace(List<Integer> slots, Execution run) {
-        Attachments.Annex annex = tables.attachments.annex(key);
+    private void replace(List<Integer> slots, Execution was) {
+        Attachments.Annex annex = run.tables.attachments.annex(run.key);
         List<Attachments.ReplacedStep> replaced = new ArrayList<>(annex.replaced());
         for (int slot : slots) {
-            Slot row = slot(slot);
-            tables.attachments.checkpoints.remove(at(slot));
+            Slot row = run.slot(slot);
+            run.tables.attachments.checkpoints.remove(run.at(slot));
             if (row != null) {
                 if (row.mark() != Slot.Mark.CANCEL_SENT) {
-                    cancelChild(slot, row);
+                    run.cancelChild(slot, row);
                 }
-                remove(slot);
+                run.remove(slot);
                 Slot shown = row.moved(
                         row.done() ? row.phase() : Slot.Phase.CANCELLED,
                         row.value().size() > REPLACED_VALUE_MAX ? Bytes.EMPTY : row.value(),
                         row.fault(),
                         row.time(),
                         0);
-                replaced.add(new Attachments.ReplacedStep(slot, shown, run.stepKey(slot, row), slot >= run.ownSteps()));
+                replaced.add(new Attachments.ReplacedStep(slot, shown, was.stepKey(slot, row), slot >= was.ownSteps()));
             }
         }
-        trimLength();
+        run.trimLength();
         int first = replaced.size();
         for (long size = 0; first > 0 && replaced.size() - first < REPLACED_MAX && size < REPLACED_BYTES_MAX; ) {
             size += replaced.get(--first).weight();
         }
-        tables.attachments.annexes.put(
-                key, new Attachments.Annex(annex.published(), List.copyOf(replaced.subList(first, replaced.size()))));
+        run.tables.attachments.annexes.put(
+                run.key,
+                new Attachments.Annex(annex.published(), List.copyOf(replaced.subList(first, replaced.size()))));
     }
 
     private void begin(SortedMap<Integer, Integer> earlierRounds) {
-        long deadline = extras.given().deadline();
-        extras = new Extras(
-                extras.given().withDeadline(deadline > now ? deadline : 0),
-                extras.round() + 1,
+        long deadline = run.extras.given().deadline();
+        run.extras = new Extras(
+                run.extras.given().withDeadline(deadline > run.now ? deadline : 0),
+                run.extras.round() + 1,
                 earlierRounds,
                 null,
                 null);
-        scheduleDeadline();
-        cancel = Execution.Cancel.NONE;
-        state = WorkflowState.RUNNING;
-        token = context.token();
-        await = null;
-        cut = null;
-        fault = null;
-        compensating = false;
-        failure = "";
-        stall = "";
-        result = Bytes.EMPTY;
-        retry = -1;
-        lastWait = 0;
-        wake = true;
+        run.scheduleDeadline();
+        run.cancel = Execution.Cancel.NONE;
+        run.state = WorkflowState.RUNNING;
+        run.token = run.context.token();
+        run.await = null;
+        run.cut = null;
+        run.fault = null;
+        run.compensating = false;
+        run.failure = "";
+        run.stall = "";
+        run.result = Bytes.EMPTY;
+        run.retry = -1;
+        run.lastWait = 0;
+        run.wake = true;
     }
 }

@@ -1,0 +1,70 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
+import java.util.Collections;
+import java.util.stream.IntStream;
+
+/** Starts the children of one execution and records their ends, during apply. */
+final class RunChildren {
+    private final RunEdit run;
+
+    RunChildren(RunEdit run) {
+        this.run = run;
+    }
+
+    void start(JournalCommand.StartChild child) {
+        run.put(child.slot(), run.pending(HistoryEntry.Kind.CHILD, child.type(), Bytes.EMPTY, child.arguments(), 0));
+        Slot row = run.tables.slots.require(run.at(child.slot()));
+        RunKey childKey = run.childKey(child.slot(), row);
+        Origin.Parent parent = new Origin.Parent(run.context.shard(), run.origin.serial(), child.slot(), row.round());
+        Extras.Given inherited = new Extras.Given(
+                Collections.emptySortedMap(),
+                run.extras.given().context(),
+                0,
+                "",
+                run.tickets().forChild(child.queue()),
+                null);
+        JournalCommand.Launch launch = inherited.equals(Extras.Given.NONE) ? null : JournalCommand.Launch.of(inherited);
+        run.context.send(
+                run.context.locate(childKey.type(), childKey.key()),
+                new JournalCommand.Start(childKey, child.spec(), row.inputHash(), parent, launch));
+    }
+
+    void ended(JournalCommand.ChildEnded child) {
+        Slot row = run.slot(child.slot());
+        if (row != null && !row.done() && (!run.atLevel2() || row.awaits(child.child()))) {
+            Slot.Phase phase = child.fault() == null ? Slot.Phase.OK : Slot.Phase.FAILED;
+            if (row.mark() == Slot.Mark.RECALLED) {
+                recalled(child, row);
+            } else {
+                run.fill(child.slot(), row, phase, child.result(), child.fault());
+            }
+        }
+    }
+
+    /** Keeps the result of a child from before a retry, or frees its slot for a new child. */
+    private void recalled(JournalCommand.ChildEnded child, Slot row) {
+        if (child.fault() == null) {
+            run.move(child.slot(), row.marked(null), Slot.Phase.OK, child.result(), null);
+        } else {
+            run.remove(child.slot());
+            run.trimLength();
+        }
+        if (!areRecalled()) {
+            run.stall = "";
+            run.proceed();
+        }
+    }
+
+    /** Returns whether a retry waits for the children that the execution had before. */
+    boolean areRecalled() {
+        return run.extras.round() > 0
+                && run.await == null
+                && run.state == WorkflowState.WAITING
+                && IntStream.range(0, run.length)
+                        .mapToObj(run::slot)
+                        .anyMatch(row -> row != null && row.mark() == Slot.Mark.RECALLED);
+    }
+}
