@@ -43,9 +43,39 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     /** Returns the clause that makes a query take shared locks and read the latest rows, with a leading space. */
     String shareLock();
 
-    /** Returns the statement that checks deferred constraints now, with its semicolon, or an empty string. */
-    default String checkConstraints() {
-        return "";
+    /** Returns the setting by which a connection resolves the names of tables now. */
+    String schema(Connection connection) throws SQLException;
+
+    /** Returns the name of an existing table in a form that does not depend on the selected schema. */
+    String qualified(Connection connection, String table) throws SQLException;
+
+    /**
+     * Selects an earlier {@link #schema} again, unless a rollback would do that.
+     *
+     * @return whether another schema was selected
+     */
+    boolean returnTo(Connection connection, String schema) throws SQLException;
+
+    /** Calls {@link #limitTime}, and returns the {@link #schema}. */
+    default String beginStep(Connection connection, Duration timeout) throws SQLException {
+        limitTime(connection, timeout);
+        return schema(connection);
+    }
+
+    /**
+     * Runs an update in the schema with which a step began. The session has that schema after the transaction.
+     *
+     * @param last whether the commit follows at once; deferred constraints are then checked now
+     * @return the number of changed rows
+     */
+    default int endStep(Connection connection, String home, boolean last, String update, Object... values)
+            throws SQLException {
+        if (returnTo(connection, home) && !last) {
+            // The flush would go to the wrong schema, and after it Muster can no longer reach the connection.
+            throw new SQLException("MUSTER-1751 the @Transactional method has returned with another schema selected"
+                    + " than '" + home + "': flush in the method, and select that schema again before it returns");
+        }
+        return Statements.execute(connection, update, values);
     }
 
     /**

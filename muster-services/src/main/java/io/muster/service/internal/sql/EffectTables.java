@@ -25,6 +25,9 @@ final class EffectTables {
     private final Connection connection;
     private final Dialect dialect;
 
+    /** The schema in which the open step has found Muster's tables. */
+    private String home = "";
+
     /** A committed row of {@code muster_effect}. */
     record Effect(Bytes result, long created) {}
 
@@ -56,6 +59,16 @@ final class EffectTables {
     /** Limits this transaction, so that the next leader can raise the fence if this node freezes. */
     void limitTime(Duration timeout) throws SQLException {
         dialect.limitTime(connection, timeout);
+    }
+
+    /** Limits the transaction of a step, and notes the schema, because the step may select another. */
+    void beginStep(Duration timeout) throws SQLException {
+        home = dialect.beginStep(connection, timeout);
+    }
+
+    /** Selects the schema of {@link #beginStep} again after a failure, if a rollback does not do that. */
+    void leaveSchema(Connection driver) throws SQLException {
+        dialect.returnTo(driver, home);
     }
 
     /**
@@ -120,10 +133,14 @@ final class EffectTables {
         return Statements.number(other, "select count(*) from muster_effect where step = ?", key) == 1;
     }
 
-    /** Stores the outcome in the row that this transaction has inserted, and optionally checks deferred constraints. */
-    void store(String key, Bytes result, boolean check) throws SQLException {
+    /**
+     * Stores the outcome in the row that this transaction has inserted.
+     *
+     * @param last whether the commit follows at once, without a flush
+     */
+    void store(String key, Bytes result, boolean last) throws SQLException {
         String update = "update muster_effect set result = ? where step = ? and result is null";
-        if (execute((check ? dialect.checkConstraints() : "") + update, result.array(), key) != 1) {
+        if (dialect.endStep(connection, home, last, update, result.array(), key) != 1) {
             // After a deadlock InnoDB goes on in a new transaction, which has neither the fence nor the earlier SQL.
             throw new SQLException("the database has rolled the step back, and its method hid that error", "40001");
         }

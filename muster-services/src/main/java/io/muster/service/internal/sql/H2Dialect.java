@@ -25,6 +25,25 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public String schema(Connection connection) throws SQLException {
+        return connection.getSchema();
+    }
+
+    @Override
+    public String qualified(Connection connection, String table) throws SQLException {
+        return '"' + schema(connection).replace("\"", "\"\"") + "\"." + table;
+    }
+
+    @Override
+    public boolean returnTo(Connection connection, String schema) throws SQLException {
+        boolean other = !schema(connection).equals(schema);
+        if (other) {
+            connection.setSchema(schema);
+        }
+        return other;
+    }
+
+    @Override
     public String shareLock() {
         return "";
     }

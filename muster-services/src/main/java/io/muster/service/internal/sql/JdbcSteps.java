@@ -24,6 +24,7 @@ public final class JdbcSteps implements SqlSteps {
 
     private final Map<String, Long> fences = new ConcurrentHashMap<>();
     private final Map<String, Long> dueAt = new ConcurrentHashMap<>();
+    private final Repetitions repetitions = new Repetitions();
     private final String cluster;
     private volatile @Nullable Host host;
     private final Database database;
@@ -53,19 +54,25 @@ public final class JdbcSteps implements SqlSteps {
     @Override
     public Result run(Step step, Work work) {
         DataSource source = database.source();
+        SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
         Result result;
         if (source == null) {
             result = new Stalled("there is no database: set muster.sql.data-source, or call Services.useDataSource");
         } else if (step.transactional() && database.hasTransactions()) {
-            result = inContainer(source, step, work);
+            result = inContainer(source, step, work, attempt);
         } else {
-            SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
             result = attempt.run(source, tables -> {
                 Result prepared = prepare(tables, step);
                 return prepared instanceof Committed
                         ? claim(tables, step, key -> attempt.perform(tables, key, step.operation(), work))
                         : prepared;
             });
+        }
+        Throwable wasted = attempt.wasted();
+        if (!(result instanceof Stalled)) {
+            repetitions.ended(step.key(), result instanceof Committed);
+        } else if (wasted != null) {
+            repetitions.stalled(step.key(), wasted, host().nanoTime());
         }
         if (result instanceof Stalled stalled && due("warning", WARN_EVERY)) {
             Driver.LOG.log(
@@ -74,7 +81,7 @@ public final class JdbcSteps implements SqlSteps {
         return result;
     }
 
-    private Result inContainer(DataSource source, Step step, Work work) {
+    private Result inContainer(DataSource source, Step step, Work work, SqlAttempt attempt) {
         if (!tablesExist || fences.getOrDefault(shard(step), 0L) < step.token()) {
             // These statements commit by themselves, so they run before the container's transaction.
             Result prepared = new SqlAttempt(host(), step.timeout()).run(source, tables -> prepare(tables, step));
@@ -82,7 +89,6 @@ public final class JdbcSteps implements SqlSteps {
                 return prepared;
             }
         }
-        SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
         return attempt.runIn(
                 database.transactions(),
                 source,
@@ -130,7 +136,7 @@ public final class JdbcSteps implements SqlSteps {
 
     private Result claim(EffectTables tables, Step step, Claimed claimed) throws SQLException {
         String shard = shard(step);
-        tables.limitTime(step.timeout());
+        tables.beginStep(step.timeout());
         long fence = step.token() == 0 ? 0 : tables.fence(shard);
         if (fence > step.token()) {
             return new Fenced();
@@ -145,7 +151,9 @@ public final class JdbcSteps implements SqlSteps {
         if (earlier != null) {
             return operation == null ? new Committed(earlier.result()) : operation.outcomeIn(earlier, key);
         }
-        return claimed.run(key);
+        // Only now is it certain that the database is reachable, and that no earlier run has committed.
+        SQLException exhausted = repetitions.exhausted(step.key());
+        return exhausted != null ? new Failed(exhausted) : claimed.run(key);
     }
 
     private boolean due(String what, Duration period) {

@@ -2,6 +2,7 @@ package io.muster.service.internal.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 
 /**
@@ -46,6 +47,35 @@ final class MySqlDialect implements Dialect {
     @Override
     public boolean insertIfAbsent(Connection connection, String insert, Object... values) throws SQLException {
         return Statements.succeeds(connection, e -> e.getErrorCode() == DUPLICATE_KEY, insert, values);
+    }
+
+    /** Asks the server, because MySQL's driver does not notice a {@code use} statement. */
+    @Override
+    public String schema(Connection connection) throws SQLException {
+        return Statements.text(connection, "select database()");
+    }
+
+    @Override
+    public String qualified(Connection connection, String table) throws SQLException {
+        return quoted(schema(connection)) + "." + table;
+    }
+
+    private static String quoted(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    @Override
+    public boolean returnTo(Connection connection, String schema) throws SQLException {
+        if (schema(connection).equals(schema)) {
+            return false;
+        }
+        // A driver remembers the name, and heeds only the one of these two calls that its settings choose.
+        connection.setCatalog(schema);
+        connection.setSchema(schema);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("use " + quoted(schema));
+        }
+        return true;
     }
 
     @Override

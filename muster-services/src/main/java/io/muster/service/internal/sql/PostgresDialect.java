@@ -1,8 +1,11 @@
 package io.muster.service.internal.sql;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** The dialect of PostgreSQL. All its limits end with the transaction. */
 final class PostgresDialect implements Dialect {
@@ -11,11 +14,17 @@ final class PostgresDialect implements Dialect {
      * can do on Linux. Elsewhere the statement timeout ends the statement; a shorter one of the application stays.
      */
     private static final String LIMITS = """
-            select set_config('idle_in_transaction_session_timeout', ?, true),
+            select current_setting('search_path'), set_config('idle_in_transaction_session_timeout', ?, true),
               case when current_setting('statement_timeout')::interval not between '1 ms' and ?::interval
                 then set_config('statement_timeout', ?, true) end,
               case when current_setting('client_connection_check_interval', true) = '0' and version() like '%linux%'
                 then set_config('client_connection_check_interval', '200', true) end""";
+
+    /** Returns the step's search path. If that is another, it gives the session its own back. */
+    private static final String RETURN = """
+            select path, case when path <> ? then set_config('search_path', ?, false) end
+            from (select current_setting('search_path') as path offset 0) as step;
+            """;
 
     @Override
     public String name() {
@@ -45,15 +54,52 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String checkConstraints() {
-        return "set constraints all immediate; ";
+    public String schema(Connection connection) throws SQLException {
+        return Statements.text(connection, "select current_setting('search_path')");
+    }
+
+    @Override
+    public String qualified(Connection connection, String table) throws SQLException {
+        String query = "select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)";
+        return Statements.text(connection, query, table) + "." + table;
+    }
+
+    @Override
+    public boolean returnTo(Connection connection, String schema) {
+        return false;
+    }
+
+    /** Needs one round trip, unless a flush follows in another schema. */
+    @Override
+    public int endStep(Connection connection, String home, boolean last, String update, Object... values)
+            throws SQLException {
+        String sql = (last ? "set constraints all immediate; " : "") + RETURN + update;
+        Object[] all = Stream.concat(Stream.of(home, home), Stream.of(values)).toArray();
+        try (PreparedStatement statement = Statements.prepare(connection, sql, all)) {
+            if (!statement.execute()) {
+                statement.getMoreResults();
+            }
+            ResultSet row = statement.getResultSet();
+            row.next();
+            String path = row.getString(1);
+            if (!last && !path.equals(home)) {
+                Statements.execute(connection, "select set_config('search_path', ?, true)", path);
+            }
+            statement.getMoreResults();
+            return statement.getUpdateCount();
+        }
     }
 
     @Override
     public void limitTime(Connection connection, Duration timeout) throws SQLException {
+        var unused = beginStep(connection, timeout);
+    }
+
+    @Override
+    public String beginStep(Connection connection, Duration timeout) throws SQLException {
         // The node's own timer comes first, so that a timeout has one cause and one message.
         String millis = Long.toString(Math.min(timeout.toMillis() + 1000, Integer.MAX_VALUE));
-        Statements.execute(connection, LIMITS, millis, millis + " ms", millis);
+        return Statements.text(connection, LIMITS, millis, millis + " ms", millis);
     }
 
     @Override

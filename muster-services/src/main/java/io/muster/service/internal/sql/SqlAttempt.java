@@ -13,30 +13,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** One use of one connection, under a timeout. It decides whether an error is a failure of the step or a stall. */
 final class SqlAttempt {
-    /** Serialization failure and deadlock: the database has rolled back, and asks for a repetition. */
-    private static final Set<String> REPEATABLE = Set.of("40001", "40P01");
-
-    /**
-     * The states that report the loss of an open connection, the end of its session or the end of the server, and the
-     * codes of MariaDB and H2 for these. The state 08003 is absent, because it also follows when a pool has closed
-     * the connection.
-     */
-    private static final Pattern CONNECTION_LOST =
-            Pattern.compile("0800[067]|08S01|57P0.|70100|25P0[34]|90067|90098|90121");
-
-    private static final int CAUSES_MAX = 20;
     private static final int VALIDATION_SECONDS = 2;
 
     /** The container's timeout is later than the step's, so that a timeout has one cause and one message. */
@@ -51,7 +35,9 @@ final class SqlAttempt {
     private @Nullable Connection abortable;
 
     private Transactions.@Nullable Open transaction;
+    private boolean worked;
     private boolean stored;
+    private @Nullable Throwable stall;
 
     interface Body {
         SqlSteps.Result run(EffectTables tables) throws SQLException;
@@ -114,7 +100,7 @@ final class SqlAttempt {
         if (timedOut) {
             return unconfirmed.apply(timeout());
         }
-        return hasState(refusal, CONNECTION_LOST.asMatchPredicate().or(REPEATABLE::contains))
+        return SqlErrors.connectionLost(refusal) || SqlErrors.conflict(refusal)
                 ? stalled(refusal)
                 : unconfirmed.apply(refusal);
     }
@@ -254,6 +240,7 @@ final class SqlAttempt {
     SqlSteps.Result perform(EffectTables tables, String key, @Nullable SqlOperation operation, SqlSteps.Work work)
             throws SQLException {
         Bytes result;
+        worked = true;
         try (LentConnection lent = new LentConnection(tables.connection())) {
             result = work.run(lent.proxy());
             if (timedOut) {
@@ -271,15 +258,28 @@ final class SqlAttempt {
             if (timedOut) {
                 return late();
             }
+            leaveSchema(tables);
             // A failed rollback alone proves nothing: a pool also closes a connection after some wrong statements.
-            boolean lost = broken(tables.connection()) && hasState(e, CONNECTION_LOST.asMatchPredicate());
-            return lost || hasState(e, REPEATABLE::contains) ? stalled(e) : new SqlSteps.Failed(e);
+            boolean lost = broken(tables.connection()) && SqlErrors.connectionLost(e);
+            return lost || SqlErrors.conflict(e) ? stalled(e) : new SqlSteps.Failed(e);
         }
         stored = true;
         if (transaction == null) {
             tables.connection().commit();
         }
         return new SqlSteps.Committed(result);
+    }
+
+    /** Uses the driver's connection, for the same reason as {@link #removeLimits}. */
+    private void leaveSchema(EffectTables tables) {
+        Connection connection = abortable();
+        try {
+            if (connection != null) {
+                tables.leaveSchema(connection);
+            }
+        } catch (SQLException e) {
+            Driver.LOG.log(Level.DEBUG, "a connection was not reset", e);
+        }
     }
 
     /** Only the container may roll back a connection that is in its transaction. */
@@ -303,13 +303,14 @@ final class SqlAttempt {
         return new TimeoutException("the step did not finish within " + timeout);
     }
 
-    private static boolean hasState(Throwable failure, Predicate<String> state) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .anyMatch(cause -> cause instanceof SQLException sql && state.test(String.valueOf(sql.getSQLState())));
+    /** Returns the error that has stalled this attempt after its work began, or null. */
+    @Nullable
+    Throwable wasted() {
+        return worked ? stall : null;
     }
 
-    private static SqlSteps.Stalled stalled(Throwable cause) {
+    private SqlSteps.Stalled stalled(Throwable cause) {
+        stall = cause;
         return new SqlSteps.Stalled(Names.shown(UserFailures.describe(cause), 300));
     }
 }

@@ -44,7 +44,10 @@ public interface SqlSteps {
     /** The SQL is committed, by this attempt or an earlier one. */
     record Committed(Bytes result) implements Result {}
 
-    /** The work threw, or passed its timeout ({@link TimeoutException}). No attempt has committed or can do so. */
+    /**
+     * The work threw, passed its timeout ({@link TimeoutException}), or has stalled too often. No attempt has committed
+     * or can do so.
+     */
     record Failed(Throwable cause) implements Result {}
 
     /** The database is absent, or the outcome is in doubt. This was no attempt: wait, and run the step again. */

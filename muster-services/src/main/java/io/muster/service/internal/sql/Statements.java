@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /** Runs single JDBC statements. */
@@ -18,13 +19,10 @@ final class Statements {
         return statement;
     }
 
-    /** Returns the update count of the last statement in the text, or -1 for a query. */
+    /** Returns the update count, or -1 for a query. */
     static int execute(Connection connection, String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = prepare(connection, sql, values)) {
             statement.execute();
-            if (sql.contains(";")) {
-                statement.getMoreResults();
-            }
             return statement.getUpdateCount();
         }
     }
@@ -34,6 +32,14 @@ final class Statements {
         try (PreparedStatement select = prepare(connection, query, values);
                 ResultSet row = select.executeQuery()) {
             return row.next() ? row.getLong(1) : 0;
+        }
+    }
+
+    /** Returns the first value of a query, or the empty string if it has none. */
+    static String text(Connection connection, String query, Object... values) throws SQLException {
+        try (PreparedStatement select = prepare(connection, query, values);
+                ResultSet row = select.executeQuery()) {
+            return Objects.toString(row.next() ? row.getString(1) : null, "");
         }
     }
 

@@ -1,16 +1,29 @@
 package io.muster.service.internal.sql;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** Adds the index of the sweep to an existing {@code muster_effect}, while steps go on writing to that table. */
+/**
+ * Adds the index of the sweep to an existing {@code muster_effect}, while steps go on writing to that table.
+ *
+ * <p>A concurrent build cannot run in a transaction. Behind PgBouncer, each statement may then reach another session.
+ * The build therefore uses no lock or setting of a session, and takes a lease in {@code muster_fence}.
+ */
 final class SweepIndex {
     static final String DEFINITION = "muster_effect_sweep on muster_effect (shard, created, step)";
 
-    private static final String LOCK = "(hashtext('muster_effect_sweep'))";
+    /** The build waits for all older transactions, and holds a connection of the application's pool meanwhile. */
+    private static final int STATEMENT_SECONDS = 600;
+
+    private static final int LEASE_SECONDS = 3 * STATEMENT_SECONDS;
+
+    /** The row of a shard has a slash in its name. The token of this row is the time at which the lease began. */
+    private static final String LEASE = "muster_effect_sweep";
+
+    private static final String TAKE_LEASE = """
+            insert into muster_fence (shard, token) values (?, extract(epoch from now()))
+            on conflict (shard) do update set token = excluded.token where muster_fence.token < excluded.token - ?""";
 
     private final Connection connection;
 
@@ -20,15 +33,14 @@ final class SweepIndex {
 
     /** Builds the index on PostgreSQL, unless it is valid or another node is building it. */
     void build() throws SQLException {
-        // A concurrent build cannot run in a transaction.
         connection.setAutoCommit(true);
         try {
             // Two builds at once would deadlock, and each would take the other's unfinished index for a failed one.
-            if (!valid() && value("select pg_try_advisory_lock" + LOCK).equals("t")) {
+            if (!valid() && Statements.execute(connection, TAKE_LEASE, LEASE, LEASE_SECONDS) == 1) {
                 try {
                     buildAlone();
                 } finally {
-                    value("select pg_advisory_unlock" + LOCK);
+                    Statements.execute(connection, "delete from muster_fence where shard = ?", LEASE);
                 }
             }
         } finally {
@@ -39,38 +51,19 @@ final class SweepIndex {
     }
 
     private void buildAlone() throws SQLException {
-        String before = value("select current_setting('lock_timeout')");
-        // The build waits for all older transactions, and holds a connection of the application's pool meanwhile.
-        limitLockWaits("1min");
         try (Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(STATEMENT_SECONDS);
             if (!valid()) {
                 // An interrupted build leaves an invalid index.
                 statement.execute("drop index concurrently if exists muster_effect_sweep");
                 statement.execute("create index concurrently " + DEFINITION);
             }
-        } finally {
-            limitLockWaits(before);
-        }
-    }
-
-    private void limitLockWaits(String limit) throws SQLException {
-        try (PreparedStatement set = connection.prepareStatement("select set_config('lock_timeout', ?, false)")) {
-            set.setString(1, limit);
-            set.execute();
         }
     }
 
     private boolean valid() throws SQLException {
-        return value("select count(*) from pg_index where indisvalid and indrelid = to_regclass('muster_effect')"
-                        + " and indexrelid = to_regclass('muster_effect_sweep')")
-                .equals("1");
-    }
-
-    private String value(String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getString(1);
-        }
+        String query = "select count(*) from pg_index where indisvalid and indrelid = to_regclass('muster_effect')"
+                + " and indexrelid = to_regclass('muster_effect_sweep')";
+        return Statements.number(connection, query) == 1;
     }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -243,6 +244,65 @@ class JdbcStepsTest {
         assertInstanceOf(SqlSteps.Stalled.class, node(lossy).run(step(1, "a"), JdbcStepsTest::book));
         assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "a"), JdbcStepsTest::book));
         assertEquals(1, rows("ledger"));
+    }
+
+    /** Runs a step until it no longer stalls, and returns its failure and the number of runs of its work. */
+    Map.Entry<Throwable, Integer> failureOfRepeated(SqlSteps.Work work) {
+        AtomicInteger runs = new AtomicInteger();
+        SqlSteps.Result result = new SqlSteps.Stalled("");
+        for (int i = 0; i < 50 && result instanceof SqlSteps.Stalled; i++) {
+            result = steps.run(step(1, "a"), connection -> {
+                runs.incrementAndGet();
+                return work.run(connection);
+            });
+        }
+        return Map.entry(assertInstanceOf(SqlSteps.Failed.class, result).cause(), runs.get());
+    }
+
+    @Test
+    void aStepThatAlwaysConflictsFailsAndItsNextAttemptRunsAgain() {
+        SQLException conflict = new SQLException("conflict", "40001");
+        Map.Entry<Throwable, Integer> failure = failureOfRepeated(connection -> {
+            throw conflict;
+        });
+        assertEquals(List.of(conflict, 20), List.of(failure.getKey().getCause(), failure.getValue()));
+        assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "a"), JdbcStepsTest::book));
+    }
+
+    /** Returns the statements that select the schema {@code tenant}. */
+    List<String> selectionsOfTenant() {
+        return List.of("set schema tenant");
+    }
+
+    /** Creates the schema {@code tenant}, with a ledger and with a table of outcomes that must stay empty. */
+    void createTenant() throws SQLException {
+        execute("create schema if not exists tenant");
+        execute("drop table if exists tenant.ledger, tenant.muster_effect");
+        execute("create table tenant.ledger (id int)");
+        execute("create table tenant.muster_effect (step varchar(99), result varchar(99))");
+    }
+
+    @Test
+    void aStepMaySelectAnotherSchemaWhichTheNextStepDoesNotInherit() throws SQLException {
+        createTenant();
+        for (String selection : selectionsOfTenant()) {
+            SqlSteps.Work forTenant = connection -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute(selection);
+                }
+                return book(connection);
+            };
+            assertInstanceOf(SqlSteps.Failed.class, steps.run(step(1, selection), connection -> {
+                forTenant.run(connection);
+                throw new IllegalStateException();
+            }));
+            assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, selection), forTenant));
+            assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, selection), forTenant));
+            assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "after " + selection), JdbcStepsTest::book));
+        }
+        int each = selectionsOfTenant().size();
+        assertEquals(
+                List.of(each, each, 0), List.of(rows("tenant.ledger"), rows("ledger"), rows("tenant.muster_effect")));
     }
 
     static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -177,5 +178,42 @@ class MariaDbStepsTest extends JdbcStepsTest {
         assertEquals(new SqlSteps.Committed(ONE), node.run(step, JdbcStepsTest::book));
         assertEquals(new SqlSteps.Committed(ONE), node.run(step, JdbcStepsTest::book));
         assertEquals(1, rows("ledger"));
+    }
+
+    @Override
+    List<String> selectionsOfTenant() {
+        return List.of("use tenant");
+    }
+
+    @Test
+    void aWriteConflictUnderSnapshotIsolationIsRepeated() throws SQLException {
+        execute("insert into ledger values (1)");
+        try (Connection connection = pool.getConnection()) {
+            Statements.execute(connection, "set innodb_snapshot_isolation = on");
+        }
+        SqlSteps.Result result = steps.run(step(1, "a"), connection -> {
+            Statements.number(connection, "select id from ledger");
+            execute("update ledger set id = 2");
+            return statement("update ledger set id = id + 10").run(connection);
+        });
+        String reason = assertInstanceOf(SqlSteps.Stalled.class, result).reason();
+        assertTrue(reason.contains("Record has changed"), reason);
+        assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "a"), statement("update ledger set id = id + 10")));
+        assertEquals(1, rows("ledger where id = 12"));
+    }
+
+    @Test
+    void aStatementThatPassesTheServersLimitIsAFailureAlsoInAFlush() {
+        SqlSteps.Work slow = statement("set statement max_statement_time = 0.05 for select count(*) from"
+                + " seq_1_to_9999999999 where seq % 7 = 9");
+        assertEquals(1, failureOfRepeated(slow).getValue());
+
+        LocalTransactions container = new LocalTransactions(database);
+        Database shared = new Database();
+        shared.use(container);
+        container.flush = () -> slow.run(container.enlisting().getConnection());
+        SqlSteps.Result result = node(container.enlisting(), shared)
+                .run(new SqlSteps.Step("shard", 1, "a", LONG, null, true), JdbcStepsTest::book);
+        assertInstanceOf(SqlSteps.Failed.class, result);
     }
 }

@@ -14,10 +14,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -231,5 +233,73 @@ class PostgresStepsTest extends JdbcStepsTest {
         execute("alter table ledger add unique (id) deferrable initially deferred");
         steps.run(step(1, "a"), JdbcStepsTest::book);
         assertInstanceOf(SqlSteps.Failed.class, steps.run(step(1, "b"), JdbcStepsTest::book));
+    }
+
+    @Override
+    List<String> selectionsOfTenant() {
+        return List.of("set local search_path to tenant", "set search_path to tenant");
+    }
+
+    @Test
+    void theFlushOfAContainerGoesToTheSchemaThatTheStepHasSelected() throws SQLException {
+        createTenant();
+        LocalTransactions container = new LocalTransactions(database);
+        Database shared = new Database();
+        shared.use(container);
+        container.flush = () -> book(container.enlisting().getConnection());
+        container.answer = () -> statement("insert into ledger values (2); commit")
+                .run(container.enlisting().getConnection());
+        SqlSteps.Result result = node(container.enlisting(), shared)
+                .run(new SqlSteps.Step("shard", 1, "a", LONG, null, true), statement("set search_path to tenant"));
+        assertEquals(new SqlSteps.Committed(ONE), result);
+        assertEquals(List.of(1, 1), List.of(rows("tenant.ledger"), rows("ledger")));
+    }
+
+    @Test
+    void aStepThatAlwaysLosesItsConnectionFails() {
+        Map.Entry<Throwable, Integer> failure =
+                failureOfRepeated(statement("select pg_terminate_backend(pg_backend_pid())"));
+        assertTrue(failure.getKey().getMessage().startsWith("MUSTER-1750"), failure::toString);
+        assertEquals(5, failure.getValue());
+    }
+
+    /** Servers before version 17 lack the setting, so they get its error from the step itself. */
+    @Test
+    void aTransactionTimeoutIsAFailure() {
+        boolean real = rows("pg_settings where name = 'transaction_timeout'") == 1;
+        Map.Entry<Throwable, Integer> failure = failureOfRepeated(connection -> {
+            if (real) {
+                return statement("set local transaction_timeout = 100; select pg_sleep(20)")
+                        .run(connection);
+            }
+            connection.unwrap(Connection.class).close();
+            throw new SQLException("terminating connection due to transaction timeout", "25P04");
+        });
+        assertEquals(
+                "25P04", assertInstanceOf(SQLException.class, failure.getKey()).getSQLState());
+        assertEquals(1, failure.getValue());
+    }
+
+    /** A pooler may run each statement outside of a transaction in another session, as this data source does. */
+    @Test
+    void theBuildOfTheIndexLeavesNothingInAnySession() throws Exception {
+        steps.run(step(1, "a"), JdbcStepsTest::book);
+        execute("drop index muster_effect_sweep");
+        try (Connection first = database.getConnection();
+                Connection second = database.getConnection()) {
+            AtomicInteger turn = new AtomicInteger();
+            new SweepIndex(proxy(Connection.class, (pooled, method, arguments) -> {
+                        boolean statement = method.getName().endsWith("Statement");
+                        return statement
+                                ? method.invoke(turn.incrementAndGet() % 4 < 2 ? first : second, arguments)
+                                : method.getName().equals("isClosed");
+                    }))
+                    .build();
+            assertEquals(List.of(1, 0), List.of(rows(INDEX), rows("pg_locks where locktype = 'advisory'")));
+            for (Connection session : List.of(first, second)) {
+                assertEquals("0", Statements.text(session, "show lock_timeout"));
+            }
+        }
+        assertEquals(1, rows("muster_fence"));
     }
 }

@@ -117,4 +117,33 @@ class TransactionalStepsTest {
             assertEquals(List.of(0, 0), List.of(ledger.rows("ledger"), ledger.rows("muster_effect")));
         }
     }
+
+    @Test
+    void aFlushIsNotSentToAnotherSchemaThanTheStepHasSelected() throws SQLException {
+        ledger.createTenant();
+        Throwable refused = failure(run(JdbcStepsTest.LONG, connection -> {
+            connection.setSchema("TENANT");
+            return JdbcStepsTest.ONE;
+        }));
+        assertTrue(refused.getMessage().startsWith("MUSTER-1751"), refused::toString);
+    }
+
+    @Test
+    void aFlushThatAlwaysLosesItsConnectionFailsAndOneThatCommitsAtLastDoesNot() {
+        container.flush = () -> {
+            throw new SQLException("lost", "08006");
+        };
+        for (int run = 0; run < 5; run++) {
+            assertInstanceOf(SqlSteps.Stalled.class, run());
+        }
+        assertTrue(failure(run()).getMessage().startsWith("MUSTER-1750"));
+
+        for (int run = 0; run < 4; run++) {
+            assertInstanceOf(SqlSteps.Stalled.class, run());
+        }
+        container.answer = container.flush;
+        container.flush = () -> true;
+        assertInstanceOf(SqlSteps.Stalled.class, run());
+        assertEquals(COMMITTED, run());
+    }
 }

@@ -1,0 +1,68 @@
+package io.muster.service.internal.sql;
+
+import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds how often this node runs the method of a step without an outcome. Each such run uses a part of the step's
+ * budget. This class is thread-safe.
+ */
+final class Repetitions {
+    private static final int BUDGET = 100;
+    private static final int LOST_CONNECTION = 20;
+    private static final int CONFLICT = 5;
+
+    /** While other steps commit, a conflict is probably contention for a row, which ends by itself. */
+    private static final int CONFLICT_AMID_COMMITS = 1;
+
+    private static final int STEPS_MAX = 10_000;
+
+    /** A step that has not come back for this long has ended, or runs on another node. */
+    private static final Duration ABANDONED = Duration.ofHours(1);
+
+    private final Map<String, Used> steps = new HashMap<>();
+    private long commits;
+
+    private record Used(int runs, int budget, Throwable cause, long commits, long nanoTime) {}
+
+    /** Notes that the method of a step has run, and that an error has left it without an outcome. */
+    synchronized void stalled(String key, Throwable cause, long nanoTime) {
+        Used before = steps.get(key);
+        if (before == null) {
+            if (steps.size() >= STEPS_MAX) {
+                steps.values().removeIf(used -> nanoTime - used.nanoTime() > ABANDONED.toNanos());
+            }
+            if (steps.size() >= STEPS_MAX) {
+                // The counted steps end, and make room for this one.
+                return;
+            }
+            before = new Used(0, 0, cause, commits, nanoTime);
+        }
+        int conflict = commits == before.commits() ? CONFLICT : CONFLICT_AMID_COMMITS;
+        int cost = SqlErrors.conflict(cause) ? conflict : LOST_CONNECTION;
+        steps.put(key, new Used(before.runs() + 1, before.budget() + cost, cause, commits, nanoTime));
+    }
+
+    /** Notes that an attempt has an outcome. The next attempt has a new budget. */
+    synchronized void ended(String key, boolean committed) {
+        steps.remove(key);
+        commits += committed ? 1 : 0;
+    }
+
+    /** Returns the failure of a step that has used up its budget, or null. */
+    synchronized @Nullable SQLException exhausted(String key) {
+        Used used = steps.get(key);
+        if (used == null || used.budget() < BUDGET) {
+            return null;
+        }
+        return new SQLException(
+                "MUSTER-1750 the step has run " + used.runs() + " times without a commit, although the database is"
+                        + " reachable. The last error is: " + Names.shown(UserFailures.describe(used.cause()), 300),
+                used.cause());
+    }
+}
