@@ -127,6 +127,7 @@ public final class Services implements AutoCloseable {
                                 () -> module(Service.ENTITIES, EntityModule.class),
                                 () -> module(Service.TOPICS, TopicModule.class)),
                         this::singletons,
+                        contexts,
                         stalls);
         };
     }

@@ -29,6 +29,7 @@ public final class CallContexts {
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Scope scope;
     private volatile BooleanSupplier inTransaction = () -> false;
+    private volatile @Nullable PendingStarts pendingStarts;
 
     /** A scope of the application's container. */
     public interface Scope {
@@ -42,6 +43,16 @@ public final class CallContexts {
     /** Finds the carriers on the class path. */
     public CallContexts() {
         ServiceLoader.load(ContextCarrier.class).forEach(carriers::add);
+    }
+
+    /** Sets the starts that callers have committed to the outbox. */
+    public void usePendingStarts(PendingStarts next) {
+        pendingStarts = next;
+    }
+
+    /** Returns the starts that callers have committed to the outbox, or null if this node has none. */
+    public @Nullable PendingStarts pendingStarts() {
+        return pendingStarts;
     }
 
     /** Adds a carrier, unless one of its class is known. */

@@ -16,7 +16,7 @@ public interface Outbox extends OutboxWriter {
     /**
      * {@return a writer for one transaction of a connection}
      *
-     * @param connection a connection to Muster's database and schema, with auto-commit off
+     * @param connection a connection to Muster's database, with auto-commit off
      */
     ConnectionOutbox on(Connection connection);
 

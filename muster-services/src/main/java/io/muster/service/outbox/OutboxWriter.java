@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes calls into a database transaction. Each takes effect once after the commit, in the order of writing, and never
- * after a rollback. No method needs a quorum.
+ * after a rollback. No method needs a quorum. Calls of successive transactions for one execution, entity or topic take
+ * effect in the order of these transactions, unless one of them has a dead letter.
  *
  * <p>Each method checks and encodes its values before it writes. It throws {@link io.muster.ServiceException} with
  * {@code MISUSE} without a transaction, and with {@code UNAVAILABLE} if the database fails. Roll back in that case.

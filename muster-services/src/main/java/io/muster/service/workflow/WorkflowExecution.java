@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * and reads are linearizable. Implementations are thread-safe.
  *
  * <p>All methods but {@link #find} throw {@link io.muster.ServiceException} with {@code NOT_FOUND} if there is no such
- * execution. Changes throw it with {@code CLOSED} if the execution has ended.
+ * execution. Changes throw it with {@code CLOSED} if the execution has ended. The methods with a time limit also wait
+ * for a start that is committed to the outbox and not relayed yet.
  */
 public interface WorkflowExecution {
     /** {@return the name of the workflow} */

@@ -81,15 +81,35 @@ class OutboxCrashTest {
                                 .toList());
                 assertEquals(orders, column(connection, "select id from payments"));
                 assertEquals(List.of("1"), column(connection, "select distinct orders_seen from payments"));
-                assertEquals(
-                        orders,
-                        services.topics().durable("orders", String.class).read(0, 1000).stream()
-                                .map(TopicMessage::value)
-                                .sorted()
-                                .toList());
+                assertEquals(orders, published(services).stream().sorted().toList());
+                checkOrder(services, url);
                 checkDeadLetter(services, url);
             }
         }
+    }
+
+    private static List<String> published(Services services) {
+        return services.topics().durable("orders", String.class).read(0, 1000).stream()
+                .map(TopicMessage::value)
+                .toList();
+    }
+
+    /** The transactions select a schema without Muster's tables, as those of a tenant do. */
+    private static void checkOrder(Services services, String url) throws SQLException {
+        List<String> expected = new ArrayList<>(published(services));
+        try (Connection connection = DriverManager.getConnection(url)) {
+            connection.setAutoCommit(false);
+            connection.setSchema("information_schema");
+            connection.setCatalog("information_schema");
+            for (int i = 0; i < 60; i++) {
+                expected.add("next-" + i);
+                ConnectionOutbox writer = services.outbox().on(connection);
+                writer.publish(services.topics().durable("orders", String.class), expected.getLast());
+                writer.commit();
+            }
+        }
+        Await.until("all are published", TIMEOUT, () -> published(services).size() == expected.size());
+        assertEquals(expected, published(services));
     }
 
     /** Runs the statements of dead letters on this database, beside an open transaction that must not delay them. */

@@ -28,7 +28,7 @@ class OutboxFaultsTest extends OutboxFixture {
         ConnectionOutbox writer = writer();
         writeEveryKind(writer, "x");
         writer.commit();
-        assertEquals(before, cluster.sim().now());
+        assertEquals(0, cluster.sim().now().minus(before).toMillis());
 
         pass(35);
         assertTrue(

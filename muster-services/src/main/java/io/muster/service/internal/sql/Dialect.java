@@ -43,6 +43,9 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     /** Returns the clause that makes a query take shared locks and read the latest rows, with a leading space. */
     String shareLock();
 
+    /** Returns the time of the database in microseconds since the epoch. It grows from one transaction to the next. */
+    long micros(Connection connection) throws SQLException;
+
     /** Returns the setting by which a connection resolves the names of tables now. */
     String schema(Connection connection) throws SQLException;
 

@@ -30,6 +30,12 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public long micros(Connection connection) throws SQLException {
+        return Statements.number(
+                connection, "select cast(extract(epoch from current_timestamp(6)) * 1000000 as bigint)");
+    }
+
+    @Override
     public String qualified(Connection connection, String table) throws SQLException {
         return '"' + schema(connection).replace("\"", "\"\"") + "\"." + table;
     }

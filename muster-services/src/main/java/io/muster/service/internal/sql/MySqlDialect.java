@@ -56,6 +56,11 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public long micros(Connection connection) throws SQLException {
+        return Statements.number(connection, "select timestampdiff(microsecond, '1970-01-01', utc_timestamp(6))");
+    }
+
+    @Override
     public String qualified(Connection connection, String table) throws SQLException {
         return quoted(schema(connection)) + "." + table;
     }

@@ -59,6 +59,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public long micros(Connection connection) throws SQLException {
+        return Statements.number(connection, "select (extract(epoch from clock_timestamp()) * 1000000)::bigint");
+    }
+
+    @Override
     public String qualified(Connection connection, String table) throws SQLException {
         String query = "select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)";
         return Statements.text(connection, query, table) + "." + table;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class Connections {
     private static final String TABLE = "muster_outbox";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LOCATION_WAIT = Duration.ofSeconds(1);
 
     private final Database database;
     private final Host host;
     private volatile boolean tableExists;
+    private volatile @Nullable Location location;
+    private final AtomicBoolean awaited = new AtomicBoolean();
     private @Nullable CompletableFuture<Boolean> creation;
+
+    /** The name of the table with its schema, as the connections of a data source find it. */
+    private record Location(DataSource source, String name) {}
 
     /** Reads the current row of a result. */
     interface Reader<T> {
@@ -73,6 +80,7 @@ final class Connections {
             host.start("muster-outbox-table", () -> {
                 try (Connection connection = source.getConnection()) {
                     database.requireTable(connection, TABLE);
+                    location = new Location(source, Dialect.of(connection).qualified(connection, TABLE));
                     tableExists = true;
                     next.complete(true);
                 } catch (SQLException | RuntimeException e) {
@@ -95,12 +103,23 @@ final class Connections {
         }
     }
 
-    /** Like {@link #requireTable()}, but looks on a caller's connection first, which may be the last of its pool. */
-    void requireTable(Connection callers) throws SQLException {
-        var unused = source();
+    /**
+     * Waits until the table exists, and returns its name for a caller's connection. That connection may have selected
+     * a tenant's schema, in which the relay would never look.
+     */
+    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
+    String tableFor(Connection callers) throws SQLException {
+        DataSource source = source();
+        if (!tableExists && !awaited.get()) {
+            // The wait is short and is not repeated, because the caller may hold the last connection of its pool.
+            Waits.doneUninterruptibly(host, beginCreation(), LOCATION_WAIT);
+            awaited.set(true);
+        }
         if (!tableExists && !Dialect.of(callers).hasTable(callers, TABLE)) {
             requireTable();
         }
+        Location known = location;
+        return known != null && known.source() == source ? known.name() : TABLE;
     }
 
     /** Runs and commits a statement, and returns whether it has changed a row. */

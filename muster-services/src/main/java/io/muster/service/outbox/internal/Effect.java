@@ -9,9 +9,6 @@ import io.muster.service.workflow.internal.StoredStart;
 
 /** What a row does. The names of the variants and of their components are stored in the application's database. */
 sealed interface Effect {
-    /** The kind of the start of a workflow. */
-    String START = "start";
-
     TypeCodec<Effect> CODEC = ServiceCodecs.of(Effect.class);
 
     record Start(String key, StoredStart start) implements Effect {}
@@ -25,7 +22,7 @@ sealed interface Effect {
     /** Returns the kind that operators see. */
     default String kind() {
         return switch (this) {
-            case Start it -> it.start().job() ? "job" : START;
+            case Start it -> it.start().job() ? "job" : "start";
             case Signal it -> "signal";
             case Tell it -> "tell";
             case Publish it -> "publish";

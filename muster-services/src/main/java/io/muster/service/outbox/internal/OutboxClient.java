@@ -1,6 +1,5 @@
 package io.muster.service.outbox.internal;
 
-import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.sql.Database;
@@ -35,7 +34,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
     private final Connections connections;
     private final OutboxTable table;
     private final Workers workers;
-    private final Host host;
+    private final OutboxStarts starts;
 
     /** The batch of each open JTA transaction that has written a row. */
     private final Map<Object, Batch> open = new ConcurrentHashMap<>();
@@ -44,7 +43,9 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
 
     /** The rows of one transaction. */
     private final class Batch {
-        final String id = RowId.newBatch(host.clock().millis());
+        /** Empty until the first insert. */
+        volatile String id = "";
+
         private final AtomicInteger size = new AtomicInteger();
 
         void insert(Connection connection, Effect effect, String remedy) throws SQLException {
@@ -55,9 +56,17 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
                         ServiceException.Reason.INVALID,
                         "a transaction can write at most " + ROWS_MAX + " rows to the outbox: commit in parts");
             }
+            if (id.isEmpty()) {
+                name(table.newBatch(connection));
+            }
             if (!table.insert(connection, new RowId(id, position), effect)) {
                 throw noTransaction("the connection is in auto-commit mode", remedy);
             }
+            starts.written(effect);
+        }
+
+        private synchronized void name(String first) {
+            id = id.isEmpty() ? first : id;
         }
     }
 
@@ -70,14 +79,14 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
             Connections connections,
             OutboxTable table,
             Workers workers,
-            Host host) {
+            OutboxStarts starts) {
         super(clients);
         this.clients = clients;
         this.database = database;
         this.connections = connections;
         this.table = table;
         this.workers = workers;
-        this.host = host;
+        this.starts = starts;
     }
 
     /** Sets what identifies the transaction of the calling thread, which may suspend it or pass it to another. */

@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
@@ -31,6 +32,7 @@ public final class OutboxModule implements ServiceModule {
     private final Database database;
     private final Clients clients;
     private final Supplier<ClusterSingletons> singletons;
+    private final CallContexts contexts;
     private final Stalls stalls;
     private volatile @Nullable Running running;
     private volatile OutboxTable.Survey survey = OutboxTable.Survey.EMPTY;
@@ -47,7 +49,13 @@ public final class OutboxModule implements ServiceModule {
             OutboxClient client) {}
 
     /** Creates the module; the locks must start before it. */
-    public OutboxModule(Database database, Clients clients, Supplier<ClusterSingletons> singletons, Stalls stalls) {
+    public OutboxModule(
+            Database database,
+            Clients clients,
+            Supplier<ClusterSingletons> singletons,
+            CallContexts contexts,
+            Stalls stalls) {
+        this.contexts = contexts;
         this.database = database;
         this.clients = clients;
         this.singletons = singletons;
@@ -63,9 +71,13 @@ public final class OutboxModule implements ServiceModule {
     public void start(MusterNode node) {
         Host host = node.host();
         Connections connections = new Connections(database, host);
-        OutboxTable table = new OutboxTable(connections, node.config().node().clusterName(), host);
-        Relay relay = new Relay(node, table, new Sender(clients, table));
-        Workers workers = new Workers(host, relay::relay);
+        String cluster = node.config().node().clusterName();
+        OutboxTable table = new OutboxTable(connections, cluster, host);
+        Relay relay = new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table));
+        Workers workers =
+                new Workers(host, batch -> relay.relay(batch, running().workers()::submit));
+        OutboxStarts starts = new OutboxStarts(database, table);
+        contexts.usePendingStarts(starts);
         // A JDBC driver may block for long, which the shared threads of the services must not.
         Driver monitor = Driver.forUserCode(host, "muster-outbox-monitor");
         running = new Running(
@@ -75,7 +87,7 @@ public final class OutboxModule implements ServiceModule {
                 relay,
                 workers,
                 monitor,
-                new OutboxClient(clients, database, connections, table, workers, host));
+                new OutboxClient(clients, database, connections, table, workers, starts));
         node.telemetry().gauge("muster_outbox_rows", () -> survey.rows());
         node.telemetry().gauge("muster_outbox_dead_letters", () -> survey.dead());
         node.telemetry().gauge("muster_outbox_oldest_seconds", () -> {

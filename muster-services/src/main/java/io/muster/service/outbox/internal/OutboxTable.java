@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.sql.Database;
+import io.muster.service.internal.sql.Dialect;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,11 +62,15 @@ final class OutboxTable {
         return host.clock().millis();
     }
 
+    /** Returns the id for the rows of a caller's transaction. The database's clock orders those of all nodes. */
+    String newBatch(Connection connection) throws SQLException {
+        return RowId.newBatch(Dialect.of(connection).micros(connection));
+    }
+
     /** Inserts a row in a caller's transaction. It returns false, and inserts nothing, in auto-commit mode. */
     boolean insert(Connection connection, RowId id, Effect effect) throws SQLException {
-        connections.requireTable(connection);
-        try (PreparedStatement insert = connection.prepareStatement("insert into muster_outbox (cluster_name, batch,"
-                + " seq, kind, target, payload, created, due) values (?, ?, ?, ?, ?, ?, ?, ?)")) {
+        try (PreparedStatement insert = connection.prepareStatement("insert into " + connections.tableFor(connection)
+                + " (cluster_name, batch, seq, kind, target, payload, created, due) values (?, ?, ?, ?, ?, ?, ?, ?)")) {
             if (Database.autoCommits(connection)) {
                 return false;
             }
@@ -88,8 +94,8 @@ final class OutboxTable {
 
     /** Returns whether a connection sees the rows of a batch. */
     boolean sees(Connection connection, String batch) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(
-                        "select seq from muster_outbox where cluster_name = ? and batch = ? limit 1");
+        try (PreparedStatement select = connection.prepareStatement("select seq from "
+                        + connections.tableFor(connection) + " where cluster_name = ? and batch = ? limit 1");
                 ResultSet rows = Connections.bind(select, cluster, batch).executeQuery()) {
             return rows.next();
         }
@@ -101,7 +107,7 @@ final class OutboxTable {
                         + " where cluster_name = ? and batch = ? order by seq limit " + PAGE,
                 row -> new Row(
                         new RowId(batch, row.getInt(1)),
-                        row.getString(2) + " " + row.getString(3),
+                        new Target(row.getString(2), row.getString(3)),
                         Bytes.of(row.getBytes(4)),
                         row.getLong(5),
                         row.getInt(6),
@@ -157,6 +163,21 @@ final class OutboxTable {
                 row.keyNumber());
     }
 
+    /** Postpones a row that waits for another, so that it does not crowd the scan. A row that is not due stays. */
+    void hold(Row row, RowId predecessor, Duration delay) {
+        long now = now();
+        connections.update(
+                "update muster_outbox set due = ?, failure = ?" + LIVE_ROW + " and (due <= ? or due > ?)",
+                now + delay.toMillis(),
+                "the row " + predecessor + " has the same target, and comes first",
+                cluster,
+                row.id().batch(),
+                row.id().position(),
+                row.keyNumber(),
+                now,
+                now + DUE_MAX.toMillis());
+    }
+
     /** Makes a row a dead letter, or returns false if another node has decided about it. */
     boolean bury(Row row, String reason) {
         return connections.update(
@@ -188,18 +209,18 @@ final class OutboxTable {
                 "delete from muster_outbox" + ROW + " and due is null", cluster, id.batch(), id.position());
     }
 
-    /** Returns whether another batch has the start of an execution. */
-    boolean hasStart(String target, String exceptBatch) {
-        return !connections
+    /** Returns the first start of a workflow or job in another batch. */
+    Optional<RowId> firstStart(String target, String exceptBatch) {
+        return connections
                 .query(
-                        "select 1 from muster_outbox where cluster_name = ? and kind = ? and target = ?"
-                                + " and batch <> ? limit 1",
-                        row -> true,
+                        "select batch, seq from muster_outbox where cluster_name = ? and kind in ('start', 'job')"
+                                + " and target = ? and batch <> ? order by batch, seq limit 1",
+                        row -> new RowId(row.getString(1), row.getInt(2)),
                         cluster,
-                        Effect.START,
                         target,
                         exceptBatch)
-                .isEmpty();
+                .stream()
+                .findFirst();
     }
 
     List<OutboxDeadLetter> deadLetters(RowId after, int limit) {

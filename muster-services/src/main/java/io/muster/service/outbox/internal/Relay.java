@@ -8,14 +8,18 @@ import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /**
  * Delivers the rows of a batch in order: it records an attempt, sends the row, and deletes it. It holds no connection
- * while it waits for the cluster. This class is thread-safe.
+ * while it waits for the cluster. A row first waits for its {@linkplain TargetOrder predecessors}. This class is
+ * thread-safe.
  *
  * <p>Any number of nodes may relay a batch at once, because they use the same idempotency keys. The cluster forgets a
  * key after its window. A row whose earlier attempt may have had its effect is therefore sent for only half that time.
@@ -25,6 +29,7 @@ final class Relay {
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
 
     private final OutboxTable table;
+    private final TargetOrder order;
     private final Sender sender;
     private final Host host;
     private final Duration doubtMax;
@@ -36,7 +41,8 @@ final class Relay {
 
     private volatile boolean stopped;
 
-    Relay(MusterNode node, OutboxTable table, Sender sender) {
+    Relay(MusterNode node, OutboxTable table, TargetOrder order, Sender sender) {
+        this.order = order;
         this.table = table;
         this.sender = sender;
         this.host = node.host();
@@ -45,21 +51,51 @@ final class Relay {
         this.refused = node.telemetry().counter("muster_outbox_refused_total");
     }
 
-    /** Relays a batch until it is empty or blocked, and returns whether it had rows. */
-    boolean relay(String batch) {
+    /**
+     * Relays a batch until it is empty or blocked, and returns whether it had rows.
+     *
+     * @param released receives the batches that may have waited for this one
+     */
+    boolean relay(String batch, Consumer<String> released) {
         List<Row> page = table.firstRows(batch);
         boolean found = !page.isEmpty();
-        while (page.stream().allMatch(this::deliver) && page.size() == OutboxTable.PAGE) {
+        while (relay(page, released) && page.size() == OutboxTable.PAGE) {
             page = table.firstRows(batch);
         }
         return found;
     }
 
+    /** Returns whether all rows of a page are delivered. */
+    private boolean relay(List<Row> page, Consumer<String> released) {
+        Set<Target> reached = new LinkedHashSet<>();
+        boolean all = true;
+        for (int i = 0; all && i < page.size(); i++) {
+            Row row = page.get(i);
+            all = !stopped && !row.dead() && (reached.contains(row.target()) || hasTurn(row));
+            if (all) {
+                reached.add(row.target());
+                all = deliver(row);
+            }
+        }
+        // A successor that commits after this query does not find the deleted rows, so none is missed.
+        reached.forEach(
+                target -> order.successor(page.getFirst().id().batch(), target).ifPresent(released));
+        return all;
+    }
+
+    private boolean hasTurn(Row row) {
+        Optional<RowId> predecessor = order.predecessor(row);
+        predecessor.ifPresent(earlier -> table.hold(row, earlier, backoff(row)));
+        return predecessor.isEmpty();
+    }
+
+    private Duration backoff(Row row) {
+        Duration backoff = Duration.ofMillis((host.clock().millis() - row.created()) / 4);
+        return Waits.max(BACKOFF_MIN, Waits.min(backoff, BACKOFF_MAX));
+    }
+
     /** Returns whether this call has removed the row, and so may go on to the next. */
     private boolean deliver(Row row) {
-        if (stopped || row.dead()) {
-            return false;
-        }
         if (undeleted.contains(row.id())) {
             return delete(row.id());
         }
@@ -81,8 +117,7 @@ final class Relay {
         } else if (result.verdict() == Sender.Verdict.REFUSED) {
             bury(row, result.reason());
         } else {
-            Duration backoff = Duration.ofMillis((now - row.created()) / 4);
-            table.postpone(row, result, Waits.max(BACKOFF_MIN, Waits.min(backoff, BACKOFF_MAX)));
+            table.postpone(row, result, backoff(row));
         }
         return false;
     }
@@ -107,7 +142,7 @@ final class Relay {
             refused.increment();
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0924 the outbox row " + row.id() + " (" + row.subject() + ") is a dead letter, and holds"
+                    "MUSTER-0924 the outbox row " + row.id() + " (" + row.target() + ") is a dead letter, and holds"
                             + " back the later rows of its transaction. Retry or drop it. The cause is: " + reason);
         }
     }

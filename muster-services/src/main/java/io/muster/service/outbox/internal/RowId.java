@@ -15,12 +15,15 @@ import java.util.regex.Pattern;
 record RowId(String batch, int position) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{32})-(\\d{1,9})");
 
-    /** Returns a new id of a batch. It begins with the time, so that inserts go to the end of the index. */
-    static String newBatch(long millis) {
+    /**
+     * Returns a new id of a batch. Ids sort by their time, which orders the transactions. The milliseconds come first,
+     * as in the ids of earlier releases.
+     */
+    static String newBatch(long micros) {
         UUID random = UUID.randomUUID();
         HexFormat hex = HexFormat.of();
-        return hex.toHexDigits(millis, 12)
-                + hex.toHexDigits(random.getMostSignificantBits() >>> 48, 4)
+        return hex.toHexDigits(micros / 1000, 12)
+                + hex.toHexDigits(micros % 1000, 4)
                 + hex.toHexDigits(random.getLeastSignificantBits());
     }
 

@@ -9,6 +9,7 @@ import io.muster.codec.MalformedValueException;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.workflow.internal.WorkflowClient;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
@@ -91,7 +92,7 @@ final class Sender {
         return clients.workflows().get().workflows();
     }
 
-    /** Transactions are relayed in any order, so a signal must wait for a start that another one has committed. */
+    /** A signal waits for a start that is a dead letter, or whose transaction has overlapped its own. */
     private Result signal(Effect.Signal signal, Row row) {
         Runnable send = () -> workflows()
                 .deliverSignal(signal.type(), signal.key(), signal.name(), signal.value(), row.idempotencyKey());
@@ -101,8 +102,12 @@ final class Sender {
             if (e.reason() != ServiceException.Reason.NOT_FOUND) {
                 throw e;
             }
-            if (table.hasStart(signal.target(), row.id().batch())) {
-                return new Result(Verdict.LATER, "the start of its execution is still in the outbox");
+            Optional<RowId> start = table.firstStart(signal.target(), row.id().batch());
+            if (start.isPresent()) {
+                boolean later = start.get().batch().compareTo(row.id().batch()) > 0;
+                return new Result(
+                        Verdict.LATER,
+                        later ? TargetOrder.LATER_START : "the start of its execution is still in the outbox");
             }
             // The start may have been relayed since the first attempt.
             send.run();

@@ -6,6 +6,7 @@ import io.muster.release.OpenWork;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.PendingStarts;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.HistoryEntry;
@@ -248,7 +249,20 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public WorkflowInfo await(Duration limit) throws InterruptedException {
-            return Blocking.during(() -> engine().await(type, key, limit)).info();
+            WorkflowEngine target = engine();
+            return startWait()
+                    .run(limit, left -> target.await(type, key, left), StartWait::notYet)
+                    .info();
+        }
+
+        StartWait startWait() {
+            PendingStarts pending = started() ? null : catalog.contexts().pendingStarts();
+            return new StartWait(catalog.monitor().host(), pending, type, key);
+        }
+
+        /** Returns whether a direct start has returned this object. */
+        boolean started() {
+            return false;
         }
 
         @Override
@@ -272,8 +286,12 @@ public final class WorkflowClient implements Workflows {
                     idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
             Bytes encoded = Payloads.Signal.of(encodeSignal(name, value, idempotencyKey))
                     .asRequest(id);
-            Optional<WorkflowEngine.Answer> found = Blocking.during(() -> Optional.ofNullable(
-                    target.request(type, key, new WorkflowEngine.Message(name, encoded, id), limit)));
+            Optional<WorkflowEngine.Answer> found = startWait()
+                    .run(
+                            limit,
+                            left -> Optional.ofNullable(
+                                    target.request(type, key, new WorkflowEngine.Message(name, encoded, id), left)),
+                            TimeoutException::new);
             WorkflowEngine.Answer answer =
                     found.orElseThrow(() -> new TimeoutException(this + " has not answered the request '" + name
                             + "' within " + limit + ". The request stays: repeat the call only with the same key"));
@@ -303,8 +321,11 @@ public final class WorkflowClient implements Workflows {
             long deadline = Waits.deadline(host, limit);
             for (Bytes known = null; ; ) {
                 Bytes seen = known;
-                WorkflowEngine.Published found =
-                        Blocking.during(() -> target.published(type, key, name, seen, Waits.left(host, deadline)));
+                WorkflowEngine.Published found = startWait()
+                        .run(
+                                Waits.left(host, deadline),
+                                left -> target.published(type, key, name, seen, left),
+                                StartWait::notYet);
                 known = found.value();
                 Optional<T> value = Optional.ofNullable(known)
                         .map(bytes ->
@@ -401,6 +422,11 @@ public final class WorkflowClient implements Workflows {
         }
 
         @Override
+        boolean started() {
+            return launched != null;
+        }
+
+        @Override
         public boolean created() {
             return launched != null && launched.created();
         }
@@ -413,7 +439,9 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public O join(Duration limit) throws InterruptedException, TimeoutException {
-            return joined(Blocking.during(() -> engine().await(type(), key(), limit)), limit);
+            WorkflowEngine target = engine();
+            return joined(
+                    startWait().run(limit, left -> target.await(type(), key(), left), TimeoutException::new), limit);
         }
 
         private O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {

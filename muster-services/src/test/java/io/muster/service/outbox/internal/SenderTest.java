@@ -18,7 +18,8 @@ class SenderTest {
         Clients failing = new Clients(null, null, () -> {
             throw failure;
         });
-        Row row = new Row(new RowId("b", 0), "", Bytes.of(Effect.CODEC.encode(PUBLISH)), 0, 0, 0, false);
+        Row row = new Row(
+                new RowId("b", 0), new Target("publish", "t"), Bytes.of(Effect.CODEC.encode(PUBLISH)), 0, 0, 0, false);
         return new Sender(failing, null).send(row).verdict();
     }
 

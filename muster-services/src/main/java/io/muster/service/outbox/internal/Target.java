@@ -1,0 +1,23 @@
+package io.muster.service.outbox.internal;
+
+/**
+ * The execution, entity or topic that a row addresses.
+ *
+ * @param kind the {@linkplain Effect#kind kind} of the row
+ * @param name the {@linkplain Effect#target name} of the target
+ */
+record Target(String kind, String name) {
+    /** Returns the SQL condition on the kind of all rows for this target. An entity may have an execution's name. */
+    String kinds() {
+        return switch (kind) {
+            case "tell" -> "kind = 'tell'";
+            case "publish" -> "kind = 'publish'";
+            default -> "kind in ('start', 'job', 'signal')";
+        };
+    }
+
+    @Override
+    public String toString() {
+        return kind + " " + name;
+    }
+}

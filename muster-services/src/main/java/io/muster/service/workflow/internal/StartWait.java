@@ -1,0 +1,84 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.service.internal.Blocking;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ExponentialBackoff;
+import io.muster.service.internal.PendingStarts;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a call that waits for an execution also wait for its start, while that is in the outbox.
+ *
+ * @param host the clock
+ * @param pending the outbox, or null if the node has none or the execution is known to have started
+ * @param type the name of the workflow or job
+ * @param key the key of the execution
+ */
+record StartWait(Host host, @Nullable PendingStarts pending, String type, String key) {
+    private static final ExponentialBackoff POLL =
+            ExponentialBackoff.doubling(Duration.ofMillis(5), Duration.ofMillis(500));
+
+    /** A call that waits for at most a time. */
+    interface Call<T> {
+        T run(Duration limit) throws InterruptedException;
+    }
+
+    /**
+     * Runs a call once the start has been relayed.
+     *
+     * @param late makes the exception for a start that is still in the outbox at the limit
+     */
+    <T, E extends Exception> T run(Duration limit, Call<T> call, Function<String, E> late)
+            throws InterruptedException, E {
+        if (pending == null) {
+            return Blocking.during(() -> call.run(limit));
+        }
+        long deadline = Waits.deadline(host, limit);
+        // Most executions exist, and a call for these must not depend on the database.
+        if (!pending.mayReplace(type, key)) {
+            try {
+                return Blocking.during(() -> call.run(limit));
+            } catch (ServiceException e) {
+                if (e.reason() != ServiceException.Reason.NOT_FOUND) {
+                    throw e;
+                }
+            }
+        }
+        Optional<String> row = Blocking.during(() -> awaitRelay(pending, deadline));
+        if (row.isPresent()) {
+            throw late.apply("the start of workflow " + type + "/" + key + " is still in the outbox after " + limit
+                    + ", as row " + row.get() + ": commit before you wait, and look for dead letters");
+        }
+        return Blocking.during(() -> call.run(Waits.max(Duration.ZERO, Waits.left(host, deadline))));
+    }
+
+    /** Returns the row of the start if it is still there at the deadline. */
+    private Optional<String> awaitRelay(PendingStarts starts, long deadline) throws InterruptedException {
+        for (int polls = 1; ; polls++) {
+            Optional<String> row;
+            try {
+                row = starts.find(type, key);
+            } catch (ServiceException e) {
+                Driver.LOG.log(Level.DEBUG, "the outbox was not searched for a start", e);
+                return Optional.empty();
+            }
+            Duration left = Waits.left(host, deadline);
+            if (row.isEmpty() || !left.isPositive()) {
+                return row;
+            }
+            host.sleep(Waits.min(POLL.after(polls), left));
+        }
+    }
+
+    /** Returns the exception of a call that has no timeout to report. */
+    static ServiceException notYet(String message) {
+        return new ServiceException("MUSTER-0880", ServiceException.Reason.NOT_FOUND, message);
+    }
+}
