@@ -63,8 +63,9 @@ public interface Locks {
      * {@return the rate limiter with the given name, without contacting the cluster} Rate limiters have their own set
      * of names.
      *
-     * <p>Callers may differ in the permits of the rate: each is held to its own number, and the permits of all count. A
-     * call with another period than the one in use throws {@link io.muster.ServiceException} with {@code CONFLICT}.
+     * <p>Callers may differ in the permits and the period of the rate: each is held to its own rate, and the permits of
+     * all count. A call with a ninth period in use at once throws {@link io.muster.ServiceException} with {@code
+     * CONFLICT}.
      *
      * @param name 1 to 255 characters
      * @param rate the most permits in any period

@@ -147,18 +147,75 @@ class RateLimiterTest {
     }
 
     @Test
-    void eachCallerIsHeldToItsOwnPermitsAndAnotherPeriodIsRefusedWhileInUse() {
+    void eachCallerIsHeldToItsOwnPermits() {
         assertTrue(limiter("n1", "5/10s").tryAcquire(3));
         assertFalse(limiter("n2", "3/10s").tryAcquire());
         assertTrue(limiter("n3", "8/10s").tryAcquire(5));
         assertFalse(limiter("n1", "5/10s").tryAcquire());
+    }
 
-        RateLimiter other = limiter("n2", "5/s");
+    @Test
+    void aNewPeriodAppliesAtOnceAndCountsTheEarlierPermits() {
+        assertTrue(limiter("n1", "3/1d").tryAcquire(3));
+        assertFalse(limiter("n2", "5/10s").tryAcquire(3));
+        assertTrue(limiter("n2", "5/10s").tryAcquire(2));
+        assertFalse(limiter("n3", "5/10s").tryAcquire());
+
+        cluster.sim().ids().forEach(cluster.sim()::crash);
+        cluster.sim().ids().forEach(cluster.sim()::restart);
+        cluster.sim().runFor(Duration.ofSeconds(45));
+        assertTrue(limiter("n3", "5/10s").tryAcquire(5));
+        assertFalse(limiter("n1", "11/1d").tryAcquire(2));
+        assertTrue(limiter("n1", "11/1d").tryAcquire());
+    }
+
+    @Test
+    void callersWithTwoPeriodsShareThePermitsAndTheUnusedPeriodEnds() throws IOException {
+        assertTrue(limiter("n1", "4/2s").tryAcquire());
+        assertTrue(limiter("n2", "20/10s").tryAcquire(2));
+        assertFalse(limiter("n1", "4/2s").tryAcquire(2));
+        assertTrue(limiter("n1", "4/2s").tryAcquire());
+        for (int i = 0; i < 4; i++) {
+            cluster.sim().runFor(Duration.ofSeconds(1));
+            assertTrue(limiter("n2", "20/10s").tryAcquire());
+        }
+        assertEquals(saved().split("partner", -1).length, saved().split("partner\n10000", -1).length);
+
+        assertFalse(limiter("n3", "20/10s").tryAcquire(13));
+        assertTrue(limiter("n3", "20/10s").tryAcquire(12));
+        cluster.sim().runFor(Duration.ofSeconds(12));
+        assertFalse(saved().contains("partner"));
+    }
+
+    @Test
+    void whileAMemberIsUnknownANewPeriodIsServedWithinBothRates() {
+        assertTrue(limiter("n1", "10/2s").tryAcquire());
+        cluster.sim().crash("n3");
+        cluster.sim().crash("n2");
+        cluster.sim().restart("n2");
+        cluster.sim().runFor(Duration.ofSeconds(10));
+        assertTrue(limiter("n1", "10/2s").tryAcquire(3));
+        assertTrue(limiter("n2", "120/m").tryAcquire());
+        assertFalse(limiter("n2", "120/m").tryAcquire());
         assertEquals(
                 "MUSTER-0812",
-                assertThrows(ServiceException.class, other::tryAcquire).code());
-        cluster.sim().runFor(Duration.ofSeconds(11));
-        assertTrue(other.tryAcquire());
+                assertThrows(ServiceException.class, limiter("n2", "1/m")::tryAcquire)
+                        .code());
+
+        cluster.sim().restart("n3");
+        cluster.sim().runFor(Duration.ofSeconds(15));
+        assertTrue(limiter("n1", "10/2s").tryAcquire());
+        assertTrue(limiter("n2", "120/m").tryAcquire(119));
+    }
+
+    @Test
+    void theNumberOfPeriodsIsBounded() {
+        IntStream.rangeClosed(1, 8)
+                .forEach(hours -> assertTrue(limiter("n1", "100/" + hours + "h").tryAcquire()));
+        assertEquals(
+                "MUSTER-0812",
+                assertThrows(ServiceException.class, limiter("n1", "100/9h")::tryAcquire)
+                        .code());
     }
 
     @Test

@@ -7,4 +7,8 @@ public sealed interface RateCommand extends CoordinationCommand {
     /** Reserves permits at the earliest time that the caller's rate allows, unless that is too far away. */
     @Added(level = 2)
     record Reserve(String name, int limit, long periodMillis, int permits, long waitMillis) implements RateCommand {}
+
+    /** Like {@link Reserve}, but also accepted while the limiter is in use with other periods. */
+    @Added(level = 4)
+    record AddPeriod(Reserve reserve) implements RateCommand {}
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 final class RateLimiters {
     private static final int REFUSALS_MAX = 10_000;
     private static final Duration WAIT_MAX = Duration.ofDays(3650);
+    private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(10);
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final Host host;
@@ -35,11 +36,15 @@ final class RateLimiters {
     /** The monotonic time before which a refused request cannot succeed, so that a repetition needs no write. */
     private final Map<Demand, Long> refusals = new ConcurrentHashMap<>();
 
+    /** The monotonic time before which the members are not asked again whether they support several periods. */
+    private volatile long askAgainAt;
+
     private record Demand(String name, Rate rate, int permits) {}
 
     RateLimiters(ServiceGroup<CoordinationCommand, CoordinationReply> group) {
         this.group = group;
         this.host = group.host();
+        this.askAgainAt = host.nanoTime();
     }
 
     RateLimiter named(String name, Rate rate) {
@@ -94,8 +99,15 @@ final class RateLimiters {
         refusals.remove(demand);
         requireLevel2();
         long sent = host.nanoTime();
-        CoordinationReply reply = group.call(new RateCommand.Reserve(
-                demand.name(), rate.permits(), rate.period().toMillis(), demand.permits(), wait.toMillis()));
+        RateCommand.Reserve command = new RateCommand.Reserve(
+                demand.name(), rate.permits(), rate.period().toMillis(), demand.permits(), wait.toMillis());
+        CoordinationReply reply = group.call(command);
+        boolean substituted = false;
+        if (reply instanceof CoordinationReply.OtherPeriod other) {
+            Optional<CoordinationReply> added = addPeriod(command);
+            substituted = added.isEmpty();
+            reply = added.orElseGet(() -> reserveWithPeriod(other, command));
+        }
         if (!(reply instanceof CoordinationReply.Permits permits)) {
             throw failure(demand, reply);
         }
@@ -106,8 +118,34 @@ final class RateLimiters {
         if (refusals.size() >= REFUSALS_MAX) {
             refusals.clear();
         }
-        refusals.put(demand, sent + delay.toNanos());
+        // The caller's own period may become available long before the one in use has room.
+        refusals.put(demand, sent + (substituted ? Waits.min(delay, ASK_AGAIN_AFTER) : delay).toNanos());
         return Optional.empty();
+    }
+
+    /** Returns empty if a member may not support several periods. */
+    private Optional<CoordinationReply> addPeriod(RateCommand.Reserve command) {
+        if (Waits.left(host, askAgainAt).isPositive()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(group.call(new RateCommand.AddPeriod(command)));
+        } catch (ServiceException e) {
+            if (!e.code().equals("MUSTER-0814")) {
+                throw e;
+            }
+            askAgainAt = Waits.deadline(host, ASK_AGAIN_AFTER);
+            return Optional.empty();
+        }
+    }
+
+    /** Reserves with the period in use, and with the most permits that cannot exceed the caller's own rate. */
+    private CoordinationReply reserveWithPeriod(CoordinationReply.OtherPeriod inUse, RateCommand.Reserve command) {
+        int limit = (int) (command.limit() / Math.ceilDiv(command.periodMillis(), inUse.periodMillis()));
+        return limit < command.permits()
+                ? inUse
+                : group.call(new RateCommand.Reserve(
+                        command.name(), limit, inUse.periodMillis(), command.permits(), command.waitMillis()));
     }
 
     private void requireLevel2() {
@@ -130,8 +168,10 @@ final class RateLimiters {
                     "MUSTER-0812",
                     ServiceException.Reason.CONFLICT,
                     "the rate limiter '" + demand.name() + "' is in use with a period of " + other.periodMillis()
-                            + " ms, not " + demand.rate().period().toMillis()
-                            + " ms: use the same period everywhere, or another name");
+                            + " ms, and cannot add one of "
+                            + demand.rate().period().toMillis() + " ms: use at most " + RateTable.PERIODS_MAX
+                            + " periods for a name, and start or upgrade a member that is absent or"
+                            + " runs an older release");
         }
         return new OverloadedException("the table of " + RateTable.NAMES_MAX + " rate limiters", Driver.IDLE, null);
     }

@@ -1,6 +1,7 @@
 package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Added;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -8,12 +9,21 @@ import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.RateCommand;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated reservations of the rate limiters. Reservations are made in the order of time, so only those within
  * one period of the last can delay the next, however many callers wait. Times are milliseconds of log time.
+ *
+ * <p>A limiter has one window for each period that its callers use. A caller is held to the window of its own period,
+ * and its permits count in all of them.
  */
 public final class RateTable {
     /** The most limiters in use at a time. */
@@ -25,16 +35,45 @@ public final class RateTable {
     /** The largest lead of a new leader's clock that cannot free permits early. */
     private static final long CLOCK_LEAD_MAX = 30_000;
 
+    /** The most periods of one limiter in use at a time. */
+    static final int PERIODS_MAX = 8;
+
+    /** Joins a name and a period to the key of a further window. No name contains it. */
+    private static final String SEPARATOR = "\n";
+
+    private final TreeSet<String> further = new TreeSet<>();
     private final Table<String, Window> windows;
     private final Timers<String> idle;
 
     /** Permits that count as reserved at the time of the last of them. */
     record Batch(long time, int permits) {}
 
-    /** The batches of a limiter, oldest first, with the term and the time of the entry that wrote them. */
-    record Window(long period, long term, long written, List<Batch> batches) {
+    /**
+     * The batches of a limiter, oldest first, with the term and the time of the entry that wrote them. {@code
+     * unusedFor} is the time from the last reservation with this period to the last batch.
+     */
+    record Window(
+            long period,
+            long term,
+            long written,
+            List<Batch> batches,
+            @Added(level = 4) long unusedFor) {
         long last() {
             return batches.getLast().time();
+        }
+
+        /** Returns the time at which the window is removed. The permits of other periods do not keep it. */
+        long end() {
+            return last() - unusedFor + period;
+        }
+
+        /** Returns this window with permits that were reserved with another period. */
+        Window counting(int permits, long now) {
+            long time = Math.max(now, last());
+            ArrayDeque<Batch> next = new ArrayDeque<>(batches);
+            next.removeIf(batch -> batch.time() + period <= time);
+            append(next, new Batch(time, permits), period);
+            return new Window(period, term, now, List.copyOf(next), unusedFor + time - last());
         }
 
         /** The time since the last write does not count under a new leader, whose clock may be ahead. */
@@ -50,7 +89,8 @@ public final class RateTable {
                     now,
                     batches.stream()
                             .map(batch -> new Batch(batch.time() + shift, batch.permits()))
-                            .toList());
+                            .toList(),
+                    unusedFor);
         }
     }
 
@@ -58,20 +98,56 @@ public final class RateTable {
     public RateTable(Tables tables) {
         this.windows = tables.table("rate-windows", String.class, Window.class);
         this.idle = tables.timers("rate-idle", String.class);
+        windows.index((key, before, after) -> {
+            if (after == null) {
+                further.remove(key);
+            } else if (key.contains(SEPARATOR)) {
+                further.add(key);
+            }
+        });
     }
 
-    /** Applies a reservation. The reply is {@code Busy} if the table is full. */
-    public CoordinationReply reserve(RateCommand.Reserve command, ApplyContext context) {
+    /**
+     * Applies a reservation. The reply is {@code Busy} if the table is full.
+     *
+     * @param mayAddPeriod whether the limiter may get a window besides those of other periods
+     */
+    public CoordinationReply reserve(RateCommand.Reserve command, boolean mayAddPeriod, ApplyContext context) {
+        long now = context.time().toEpochMilli();
+        SortedMap<String, Window> others = windowsOf(command.name(), context);
+        for (String key : others.keySet()) {
+            if (windows.require(key).period() == command.periodMillis()) {
+                Window own = others.remove(key);
+                return reserve(command, key, own.batches(), others, context);
+            }
+        }
+        Window longest = others.values().stream()
+                .max(Comparator.comparingLong(Window::period))
+                .orElse(null);
+        if (longest != null && (!mayAddPeriod || others.size() >= PERIODS_MAX)) {
+            return new CoordinationReply.OtherPeriod(longest.period());
+        } else if (windows.size() >= NAMES_MAX) {
+            return new CoordinationReply.Busy();
+        } else if (longest == null) {
+            return reserve(command, command.name(), List.of(), others, context);
+        }
+        // Permits that are reserved for later count as used now, so that their waiters do not block the new period.
+        List<Batch> inherited = longest.batches().stream()
+                .map(batch -> new Batch(Math.min(now, batch.time()), batch.permits()))
+                .toList();
+        return reserve(command, command.name() + SEPARATOR + command.periodMillis(), inherited, others, context);
+    }
+
+    private CoordinationReply reserve(
+            RateCommand.Reserve command,
+            String key,
+            List<Batch> reserved,
+            Map<String, Window> others,
+            ApplyContext context) {
         long now = context.time().toEpochMilli();
         long period = command.periodMillis();
-        Window window = current(command.name(), context);
-        if (window == null && windows.size() >= NAMES_MAX) {
-            return new CoordinationReply.Busy();
-        } else if (window != null && window.period() != period) {
-            return new CoordinationReply.OtherPeriod(window.period());
-        }
-        ArrayDeque<Batch> batches = new ArrayDeque<>(window == null ? List.of() : window.batches());
-        long time = window == null ? now : Math.max(now, window.last());
+        ArrayDeque<Batch> batches = new ArrayDeque<>(reserved);
+        long time = batches.isEmpty() ? now : Math.max(now, batches.getLast().time());
         long used = batches.stream().mapToLong(Batch::permits).sum() + command.permits();
         while (!batches.isEmpty()
                 && (used > command.limit() || batches.getFirst().time() + period <= time)) {
@@ -82,12 +158,31 @@ public final class RateTable {
         if (time - now > command.waitMillis()) {
             return new CoordinationReply.Permits(false, time - now);
         }
-        long width = Math.ceilDiv(period, BATCHES_PER_PERIOD);
-        boolean joins = !batches.isEmpty() && batches.getLast().time() / width == time / width;
-        int earlier = joins ? batches.removeLast().permits() : 0;
-        batches.add(new Batch(time, earlier + command.permits()));
-        store(command.name(), new Window(period, context.term(), now, List.copyOf(batches)));
+        append(batches, new Batch(time, command.permits()), period);
+        store(key, new Window(period, context.term(), now, List.copyOf(batches), 0));
+        others.forEach((other, window) -> store(other, window.counting(command.permits(), now)));
         return new CoordinationReply.Permits(true, time - now);
+    }
+
+    private static void append(ArrayDeque<Batch> batches, Batch batch, long period) {
+        long width = Math.ceilDiv(period, BATCHES_PER_PERIOD);
+        boolean joins = !batches.isEmpty() && batches.getLast().time() / width == batch.time() / width;
+        long earlier = joins ? batches.removeLast().permits() : 0;
+        batches.add(new Batch(batch.time(), (int) Math.min(Integer.MAX_VALUE, earlier + batch.permits())));
+    }
+
+    /** Returns the windows of a limiter that are in use, by their keys. */
+    private SortedMap<String, Window> windowsOf(String name, ApplyContext context) {
+        List<String> keys = new ArrayList<>(further.subSet(name + SEPARATOR, name + SEPARATOR + Character.MAX_VALUE));
+        keys.add(name);
+        SortedMap<String, Window> found = new TreeMap<>();
+        for (String key : keys) {
+            Window window = current(key, context);
+            if (window != null) {
+                found.put(key, window);
+            }
+        }
+        return found;
     }
 
     /** Removes the limiters that have had no reservation for a period. */
@@ -102,7 +197,7 @@ public final class RateTable {
             return null;
         }
         Window window = stored.seenBy(context);
-        if (window.last() + window.period() <= context.time().toEpochMilli()) {
+        if (window.end() <= context.time().toEpochMilli()) {
             windows.remove(name);
             idle.cancel(name);
             return null;
@@ -115,6 +210,6 @@ public final class RateTable {
 
     private void store(String name, Window window) {
         windows.put(name, window);
-        idle.set(name, Instant.ofEpochMilli(window.last() + window.period()));
+        idle.set(name, Instant.ofEpochMilli(window.end()));
     }
 }

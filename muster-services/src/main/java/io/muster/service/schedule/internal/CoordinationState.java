@@ -42,11 +42,14 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return 3;
+        return 4;
     }
 
     @Override
     public int level(CoordinationCommand command) {
+        if (command instanceof RateCommand.AddPeriod) {
+            return 4;
+        }
         if (command instanceof LockCommand.AcquireShared) {
             return 3;
         }
@@ -67,7 +70,8 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
         }
         return switch (command) {
             case LockCommand lock -> locks.apply(lock, context);
-            case RateCommand.Reserve reserve -> rates.reserve(reserve, context);
+            case RateCommand.Reserve reserve -> rates.reserve(reserve, false, context);
+            case RateCommand.AddPeriod add -> rates.reserve(add.reserve(), true, context);
             case TaskCommand task -> tasks.apply(task, context);
         };
     }
