@@ -87,7 +87,9 @@ public record StoredSchedule(
     /**
      * {@return a copy with another start}
      *
-     * @param value the earliest time of an occurrence, or null. Occurrences in the past need a backfill
+     * @param value the earliest time of an occurrence, or null. A start within the minute before the schedule is
+     *     stored,
+     *     such as {@code Instant.now()}, loses no occurrence. With an earlier one, those in the past need a backfill
      */
     public StoredSchedule withStart(@Nullable Instant value) {
         return new StoredSchedule(cron, zone, period, value, end, overlap, catchUp);

@@ -68,6 +68,22 @@ class StoredSchedulesTest extends JobFixture {
     }
 
     @Test
+    void aScheduleThatStartsNowRunsNowAndOnceAndOneThatStartedLongAgoDoesNot() {
+        open();
+        StoredSchedule monthly = StoredSchedule.every(Duration.ofDays(30));
+        Instant first = now().truncatedTo(ChronoUnit.MILLIS);
+        put("now", monthly.withStart(first), 0);
+        put("earlier", monthly.withStart(first.minusSeconds(61)), 0);
+        put("changed", monthly, 0);
+        pass(3);
+        put("now", monthly.withStart(first), 0);
+        put("changed", monthly.withStart(now()), 0);
+        pass(3);
+        assertEquals(List.of("now", "changed"), started());
+        assertEquals(Optional.of(first.plus(monthly.period())), status("now").next());
+    }
+
+    @Test
     void anOverlapIsSkippedQueuedOrAllowed() {
         open();
         Instant origin = now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);

@@ -27,6 +27,9 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
             part((context, start, key, schedule) -> {});
 
+    /** A start that is at most this old was meant as now: the call takes time, and the caller has another clock. */
+    private static final long RECENT_START_MILLIS = 60_000;
+
     private final Starter starter;
     private final Table<String, Definition> definitions;
     private final Table<String, Progress> progress;
@@ -175,8 +178,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 : put.times().start() != 0 ? put.times().start() : now;
         boolean ownQueue = (put.target() == null && old != null) ? old.ownQueue() : put.ownQueue();
         definitions.put(put.name(), new Definition(put.times(), target, ownQueue, anchor));
+        long start = put.times().start();
+        boolean startsNow = context.level() >= 4 && start <= now && now - start <= RECENT_START_MILLIS;
+        long cursor = startsNow ? start - 1 : now;
         if (old == null) {
-            store(put.name(), new Progress(0, now, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);
+            store(put.name(), new Progress(0, cursor, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);
             return ScheduleCommand.Reply.CREATED;
         }
         // Occurrences that wait stay due. Those that the old start or end has excluded must not become due.
@@ -184,7 +190,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 put.name(),
                 context,
                 row -> !sameRhythm
-                        ? row.from(Math.max(now, row.cursor())).withBackfill(null)
+                        ? row.from(Math.max(cursor, row.cursor())).withBackfill(null)
                         : row.next() == 0 ? row : row.from(Math.max(row.cursor(), Math.min(now, row.next() - 1))));
     }
 
