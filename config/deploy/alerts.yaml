@@ -162,6 +162,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot deliver messages between groups. See MUSTER-0868 in its log."
 
+      - alert: MusterActivitiesAbandoned
+        expr: muster_activities_abandoned > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has activities that hang and ignore their interrupt. See MUSTER-1730 in its log."
+
       - alert: MusterCertificateExpiring
         expr: muster_tls_certificate_expiry_seconds < 7 * 86400 # lower this for short-lived certificates
         for: 10m

@@ -65,6 +65,16 @@ public final class UntypedJson {
         return reader.whole(encoded.length, () -> reader.arguments(where));
     }
 
+    /**
+     * Returns whether the only parameter of a method is sensitive.
+     *
+     * @param where the method's name, as it was passed when its {@code ArgumentsCodec} was built
+     * @param sensitive the members and parameters to mask, from {@link ArgumentsCodec#sensitiveFields}
+     */
+    public static boolean masksOnlyArgument(String where, Set<String> sensitive) {
+        return new Masks(sensitive).mustMask(where, null, 0, 1);
+    }
+
     private String whole(int size, Supplier<@Nullable Object> reader) {
         try {
             Object tree = reader.get();

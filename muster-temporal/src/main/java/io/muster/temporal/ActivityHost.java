@@ -2,6 +2,7 @@ package io.muster.temporal;
 
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlSteps;
@@ -33,8 +34,7 @@ final class ActivityHost implements DynamicActivity {
     /** The answer to a heartbeat is the only news of a termination. */
     static final Duration HEARTBEAT = Duration.ofMillis(400);
 
-    /** How long interrupted code has to return before its attempt fails without it. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(5);
 
     /** An attempt that waits longer for a slot goes back to Temporal, whose own timeout is running. */
     private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(30);
@@ -120,7 +120,9 @@ final class ActivityHost implements DynamicActivity {
     /** Runs the attempt once it has a slot, unless its supervisor has given up by then. */
     private SqlSteps.Result inSlot(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
         try {
-            ActivitySlots.Slot slot = catalog.monitor().slots().acquire(intake::blocked);
+            ActivitySlots.Holder holder = new ActivitySlots.Holder(
+                    attempt.type.name(), attempt.call.workflowKey(), attempt::givenUp, intake::blocked, thread -> {});
+            ActivitySlots.Slot slot = catalog.monitor().slots().acquire(holder);
             try (slot) {
                 if (stopping || !admitted.complete(true)) {
                     return new SqlSteps.Stalled("the attempt has not begun");
@@ -164,9 +166,9 @@ final class ActivityHost implements DynamicActivity {
         }
         attempt.giveUp();
         code.interrupt();
-        return beatUntil(done, attempt, context, GRACE) && Waits.result(done) instanceof SqlSteps.Committed committed
-                ? committed
-                : new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
+        // A result does not count now: the code may answer the interrupt by returning, with its work half done.
+        var unused = beatUntil(done, attempt, context, ActivitySlots.GRACE);
+        return new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
     }
 
     private boolean beatUntil(
@@ -198,16 +200,21 @@ final class ActivityHost implements DynamicActivity {
     private SqlSteps.Result withSql(RunningAttempt attempt, String row) {
         SqlSteps.Step step =
                 new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout(), null, attempt.type.transactional());
-        SqlSteps.Result result = sql.run(
-                step,
-                connection -> attempt.success(attempt.type.attempt(
-                        attempt.call.arguments(), attempt.context().with(connection))));
+        SqlSteps.Result result = sql.run(step, connection -> {
+            Bytes value = attempt.type.attempt(
+                    attempt.call.arguments(), attempt.context().with(connection));
+            if (attempt.givenUp()) {
+                throw new InterruptedException("the attempt was given up");
+            }
+            return attempt.success(value);
+        });
         if (result instanceof SqlSteps.Failed failed) {
-            if (stopping) {
+            // A repetition of the attempt decides its outcome.
+            if (stopping || attempt.givenUp()) {
                 return failed;
             }
             attempt.report(failed.cause());
-            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, GRACE);
+            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT);
             result = sql.run(seal, connection -> attempt.failure(failed.cause()));
         }
         return result instanceof SqlSteps.Failed unsealed

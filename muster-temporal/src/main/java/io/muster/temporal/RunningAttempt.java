@@ -80,6 +80,10 @@ final class RunningAttempt implements Attempt.Checkpoints {
         givenUp = true;
     }
 
+    boolean givenUp() {
+        return givenUp;
+    }
+
     Attempt context() {
         return new Attempt(
                 call.stepKey(),

@@ -253,9 +253,41 @@ class TemporalEngineTest extends WorkflowEngineContract {
         assertEquals(1, run.history().getFirst().attempts());
     }
 
+    @Test
+    void codeThatReturnsAtItsTimeoutHasFailedAndCodeThatIgnoresItGivesItsSlotBack() throws Exception {
+        properties.put("muster.workflow.max-activities", "1");
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        AtomicInteger calls = new AtomicInteger();
+        Books code = () -> {
+            if (calls.incrementAndGet() == 1) {
+                assertThrows(
+                        InterruptedException.class, () -> services.node().host().sleep(LIMIT));
+                Thread.currentThread().interrupt();
+            } else if (calls.get() == 2) {
+                answer.join();
+            }
+        };
+        openWith(code, ActivityOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)));
+        for (WorkflowState end : List.of(WorkflowState.FAILED, WorkflowState.FAILED, WorkflowState.COMPLETED)) {
+            assertEquals(
+                    end,
+                    workflows.start(Booking.class, "k" + calls, "").await(LIMIT).state());
+        }
+        assertEquals(1, services.node().metrics().get("muster_activities_abandoned"));
+        answer.complete(true);
+        Await.until(
+                "the end of the thread",
+                LIMIT,
+                () -> services.node().metrics().get("muster_activities_abandoned") == 0);
+    }
+
     private void openWith(Books code) {
+        openWith(code, ActivityOptions.DEFAULT);
+    }
+
+    private void openWith(Books code, ActivityOptions options) {
         open();
-        Books books = services.workflowRegistry().activities(Books.class, code, name -> ActivityOptions.DEFAULT);
+        Books books = services.workflowRegistry().activities(Books.class, code, name -> options);
         services.workflowRegistry().register(Booking.class, WorkflowOptions.named("booking"), () -> new Booking(books));
     }
 

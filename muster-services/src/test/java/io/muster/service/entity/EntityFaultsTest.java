@@ -3,6 +3,7 @@ package io.muster.service.entity;
 import static io.muster.service.entity.Accounts.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterException;
@@ -122,6 +123,31 @@ class EntityFaultsTest {
             ResultSet rows = connection.createStatement().executeQuery("select count(*) from ledger");
             assertTrue(rows.next());
             assertEquals(List.of(1, 1), List.of(rows.getInt(1), accounts.runs.size()));
+        }
+    }
+
+    @Test
+    void theSqlOfAMethodThatReturnsAtItsInterruptIsRolledBack() throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID());
+        try (Connection connection = database.getConnection();
+                Accounts accounts = new Accounts(1, (services, type) -> services.useDataSource(database))) {
+            connection.createStatement().execute("create table ledger (item varchar)");
+            accounts.hook = (run, host) -> {
+                if (accounts.runs.size() == 1) {
+                    assertThrows(InterruptedException.class, () -> host.sleep(TIMEOUT));
+                }
+            };
+            String owner = accounts.owner("a");
+            String caller = accounts.cluster.other(owner);
+            var reply =
+                    accounts.cluster.fork(caller, () -> repeat(accounts, caller, "k", account -> account.book("x")));
+            accounts.sim.runUntil("the method", TIMEOUT, () -> !accounts.runs.isEmpty());
+            accounts.sim.partition(owner);
+            assertEquals(1, accounts.sim.await(reply));
+            ResultSet rows = connection.createStatement().executeQuery("select count(*) from ledger");
+            assertTrue(rows.next());
+            assertEquals(List.of(1, 2), List.of(rows.getInt(1), accounts.runs.size()));
         }
     }
 

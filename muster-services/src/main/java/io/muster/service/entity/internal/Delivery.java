@@ -11,6 +11,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Secrets;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
@@ -166,6 +167,10 @@ final class Delivery implements Activation.Job {
             SqlSteps.Result result = worker.sql().run(step, connection -> {
                 turn.lend(connection);
                 InboxCommand.Done done = turn.run(() -> invoke(turn));
+                if (!leader.active()) {
+                    // The method may have answered the interrupt by returning, with its work half done.
+                    throw new InterruptedException("this node no longer leads the shard");
+                }
                 // Before the commit, because SQL whose outcome the log refuses must not take effect.
                 leader.requireFits(done);
                 return Bytes.of(codec.encode(done));
@@ -243,7 +248,7 @@ final class Delivery implements Activation.Job {
         worker.change(() -> entity.resumedWait = resumed);
         return new InboxCommand.Failed(
                 message.id(),
-                Names.shown(MessageSecrets.masked(UserFailures.describe(thrown), secrets), 500),
+                Names.shown(Secrets.masked(UserFailures.describe(thrown), secrets), 500),
                 dead ? -1 : backoff);
     }
 

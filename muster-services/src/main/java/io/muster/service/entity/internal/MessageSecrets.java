@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.Secrets;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -28,14 +29,6 @@ public final class MessageSecrets {
                 .toList();
     }
 
-    static String masked(String text, List<String> secrets) {
-        String masked = text;
-        for (String secret : secrets) {
-            masked = masked.replace(secret, "***");
-        }
-        return masked;
-    }
-
     /** Returns a stack trace as masked text, or its class name if the exception cannot be printed. */
     static String stackTrace(Throwable thrown, List<String> secrets) {
         StringWriter text = new StringWriter();
@@ -44,6 +37,6 @@ public final class MessageSecrets {
         } catch (RuntimeException unprintable) {
             return thrown.getClass().getName();
         }
-        return masked(text.toString(), secrets);
+        return Secrets.masked(text.toString(), secrets);
     }
 }

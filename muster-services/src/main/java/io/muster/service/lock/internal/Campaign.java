@@ -130,6 +130,9 @@ public final class Campaign implements AutoCloseable {
     public synchronized void cancel() {
         closing = true;
         if (tenure != null) {
+            if (Thread.currentThread().equals(thread)) {
+                tenure.noteEndedByWork();
+            }
             tenure.cancel();
         } else if (thread != null) {
             thread.interrupt();

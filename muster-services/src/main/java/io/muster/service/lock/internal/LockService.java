@@ -33,6 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Implements {@link Locks} on one node, and runs the campaigns of singletons and schedules. */
@@ -161,7 +163,7 @@ public final class LockService implements Locks {
 
     @Override
     public AutoCloseable campaign(String name, Consumer<Held> onElected) {
-        return campaign(name, held -> callInScope(onElected, held), false);
+        return campaign(name, (held, interrupted) -> callInScope(onElected, held), false);
     }
 
     private void callInScope(Consumer<Held> onElected, Held held) {
@@ -177,17 +179,20 @@ public final class LockService implements Locks {
         }
     }
 
-    /** Like {@link #campaign}, without a scope. A stop interrupts the callback only after the grace period. */
-    public AutoCloseable campaignWithGrace(String name, Consumer<Held> onElected) {
+    /**
+     * Like {@link #campaign}, without a scope. A stop interrupts the callback only after the grace period. The second
+     * argument of the callback tells whether another thread has had it interrupted.
+     */
+    public AutoCloseable campaignWithGrace(String name, BiConsumer<Held, BooleanSupplier> onElected) {
         return campaign(name, onElected, true);
     }
 
-    private AutoCloseable campaign(String name, Consumer<Held> onElected, boolean withGrace) {
+    private AutoCloseable campaign(String name, BiConsumer<Held, BooleanSupplier> onElected, boolean withGrace) {
         WorkflowThread.forbid("an election");
         return start(stored(name), tenure -> {
             // The callback has no other way to learn that the campaign is closing.
             tenure.onCancel(() -> tenure.giveUp(withGrace && stopping));
-            onElected.accept(tenure.hold());
+            onElected.accept(tenure.hold(), tenure::interruptedFromOutside);
             while (!tenure.cancelled()) {
                 tenure.sleep(Duration.ofDays(1));
             }

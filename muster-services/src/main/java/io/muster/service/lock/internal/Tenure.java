@@ -12,6 +12,7 @@ public final class Tenure {
     private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     private volatile boolean interrupted;
     private volatile boolean finishing;
+    private volatile boolean endedByWork;
 
     Tenure(Host host, Hold hold) {
         this.host = host;
@@ -31,6 +32,15 @@ public final class Tenure {
     /** Returns whether the work was cut short: the lock is lost, or its time to finish has passed. */
     public boolean aborted() {
         return interrupted || !hold.valid();
+    }
+
+    /** Returns whether the work was interrupted, other than at its own request. */
+    boolean interruptedFromOutside() {
+        return interrupted && !endedByWork;
+    }
+
+    void noteEndedByWork() {
+        endedByWork = true;
     }
 
     /** Waits for a time or until the tenure is cancelled. */

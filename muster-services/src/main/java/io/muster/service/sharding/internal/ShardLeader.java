@@ -110,6 +110,11 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.start(name, quietly(task, () -> {}), true);
     }
 
+    /** Stops waiting for a thread of this leader that ignores its interrupt, so that it delays no hand-over. */
+    public void abandon(Thread thread) {
+        tenure.abandon(thread);
+    }
+
     private Runnable quietly(Task task, Runnable skipped) {
         return () -> {
             try {

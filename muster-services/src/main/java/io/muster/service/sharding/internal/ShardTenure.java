@@ -92,8 +92,17 @@ final class ShardTenure {
         return true;
     }
 
+    synchronized void abandon(Thread thread) {
+        threads.values().remove(thread);
+        reportIfDrained();
+    }
+
     private synchronized void finished(Object key) {
         threads.remove(key);
+        reportIfDrained();
+    }
+
+    private void reportIfDrained() {
         if (draining && threads.isEmpty()) {
             drained.complete(true);
         }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Delivers the messages of a durable topic to one named consumer, while this node holds the consumer's lock. */
 final class DurableConsumer<T> {
@@ -61,14 +62,14 @@ final class DurableConsumer<T> {
     }
 
     /** Consumes until the lock is lost or given up. */
-    void run(Held held) {
+    void run(Held held, BooleanSupplier interrupted) {
         CompletableFuture<Void> lost = held.lost();
         var unused = lost.thenRun(wakeup::signal);
         try {
             // The first look is linearizable, because this replica may be behind.
             for (boolean more = true; !lost.isDone(); ) {
                 try {
-                    more = (more || group.local(this::hasWork)) && deliver(held);
+                    more = (more || group.local(this::hasWork)) && deliver(held, interrupted);
                     if (!more) {
                         wakeup.await(Driver.IDLE);
                     }
@@ -117,7 +118,7 @@ final class DurableConsumer<T> {
     }
 
     /** Delivers one batch, and returns whether there may be more. */
-    private boolean deliver(Held held) throws HandlerFailure {
+    private boolean deliver(Held held, BooleanSupplier interrupted) throws HandlerFailure {
         Page page = topic.query(() -> page(BATCH)).orElse(null);
         if (page == null) {
             group.call(new TopicCommand.Join(topic.name(), topic.type().name(), name))
@@ -131,6 +132,10 @@ final class DurableConsumer<T> {
                     && held.valid()
                     && Waits.left(group.host(), deadline).isPositive()) {
                 handle(page, handled);
+                if (interrupted.getAsBoolean()) {
+                    // The handler may have answered the interrupt by returning, with its work half done.
+                    break;
+                }
                 handled++;
                 retry = RETRY_MIN;
             }

@@ -5,43 +5,90 @@ import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the activities that run on this node, first come, first served. An activity holds no slot while it waits for a
- * service. This class is thread-safe.
+ * service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This class
+ * is thread-safe.
  */
 public final class ActivitySlots {
+    /** How long interrupted code has to return before it is abandoned. */
+    public static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** Abandoned threads beyond this multiple of the slots keep their slots, which bounds the number of threads. */
+    private static final int ABANDONED_PER_SLOT = 4;
+
     private static final Duration RESUME_WAIT = Duration.ofSeconds(2);
 
     private final Host host;
     private final int capacity;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+    private final Set<Slot> attended = new LinkedHashSet<>();
     private int used;
+    private int abandoned;
 
     ActivitySlots(Host host, int capacity) {
         this.host = host;
         this.capacity = capacity;
     }
 
-    /** The slot of one attempt. Only the attempt's thread uses it. */
-    public final class Slot implements Blocking.Listener, AutoCloseable {
-        private final Consumer<Boolean> onBlocked;
+    /**
+     * The attempt that holds a slot.
+     *
+     * @param activity the name of its activity
+     * @param workflowKey the key of its execution
+     * @param interrupted tells, on any thread, whether the engine has interrupted it
+     * @param onBlocked learns when its thread begins and ends to wait for a service
+     * @param onAbandoned receives its thread when that is abandoned
+     */
+    public record Holder(
+            String activity,
+            String workflowKey,
+            BooleanSupplier interrupted,
+            Consumer<Boolean> onBlocked,
+            Consumer<Thread> onAbandoned) {}
 
-        private Slot(Consumer<Boolean> onBlocked) {
-            this.onBlocked = onBlocked;
+    /** The slot of one attempt. Only the attempt's thread calls its methods. */
+    public final class Slot implements Blocking.Listener, AutoCloseable {
+        private final Holder holder;
+        private final Thread thread = Thread.currentThread();
+        /** Whether this counts in {@code used}. Guarded by the enclosing object. */
+        private boolean held = true;
+
+        private boolean reportedBlocked;
+        /** The end of the grace, or null before the interrupt. Only the watchdog uses it. */
+        private @Nullable Long abandonAt;
+
+        private Slot(Holder holder) {
+            this.holder = holder;
         }
 
         @Override
         public void blocked() {
-            release();
-            onBlocked.accept(true);
+            synchronized (ActivitySlots.this) {
+                reportedBlocked = attended.contains(this);
+                if (!reportedBlocked) {
+                    return;
+                }
+                giveBack();
+            }
+            holder.onBlocked().accept(true);
         }
 
         @Override
         public void resumed() {
-            onBlocked.accept(false);
+            if (!reportedBlocked) {
+                return;
+            }
+            holder.onBlocked().accept(false);
             try {
                 if (!take(true)) {
                     overdraw();
@@ -50,21 +97,82 @@ public final class ActivitySlots {
                 overdraw();
                 Thread.currentThread().interrupt();
             }
+            synchronized (ActivitySlots.this) {
+                held = true;
+                if (!attended.contains(this)) {
+                    giveBack();
+                }
+            }
         }
 
         @Override
         public void close() {
             Blocking.listen(null);
-            release();
+            synchronized (ActivitySlots.this) {
+                if (attended.remove(this)) {
+                    giveBack();
+                } else if (abandoned-- > abandonedMax()) {
+                    release();
+                }
+            }
+        }
+
+        private void giveBack() {
+            if (held) {
+                held = false;
+                release();
+            }
+        }
+
+        private boolean overdue() {
+            if (abandonAt == null && holder.interrupted().getAsBoolean()) {
+                abandonAt = Waits.deadline(host, GRACE);
+            }
+            return abandonAt != null && !Waits.left(host, abandonAt).isPositive();
         }
     }
 
-    /** Waits for a slot for this thread. The listener learns when the thread begins and ends to wait for a service. */
-    public Slot acquire(Consumer<Boolean> onBlocked) throws InterruptedException {
+    /** Waits for a slot for this thread. */
+    public Slot acquire(Holder holder) throws InterruptedException {
         var unused = take(false);
-        Slot slot = new Slot(onBlocked);
+        Slot slot = new Slot(holder);
+        synchronized (this) {
+            attended.add(slot);
+        }
         Blocking.listen(slot);
         return slot;
+    }
+
+    /** Abandons the threads that have ignored their interrupt for the grace, and reports each with its stack. */
+    void abandonOverdue(BiConsumer<Holder, Throwable> report) {
+        List<Slot> slots;
+        synchronized (this) {
+            slots = List.copyOf(attended);
+        }
+        for (Slot slot : slots) {
+            if (slot.overdue() && abandon(slot)) {
+                Throwable where = new Throwable("the stack of the activity's thread");
+                where.setStackTrace(slot.thread.getStackTrace());
+                slot.holder.onAbandoned().accept(slot.thread);
+                report.accept(slot.holder, where);
+            }
+        }
+    }
+
+    private synchronized boolean abandon(Slot slot) {
+        if (!attended.remove(slot)) {
+            return false;
+        }
+        if (++abandoned > abandonedMax()) {
+            overdraw();
+        }
+        slot.giveBack();
+        return true;
+    }
+
+    /** Returns how many abandoned threads can exist without a slot. */
+    int abandonedMax() {
+        return ABANDONED_PER_SLOT * capacity;
     }
 
     /**
@@ -119,8 +227,14 @@ public final class ActivitySlots {
     }
 
     /** Describes a wait for a slot, for {@code describe()}. */
-    public String describeWait(String node) {
-        return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")";
+    public synchronized String describeWait(String node) {
+        int kept = abandoned - abandonedMax();
+        return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")"
+                + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-1730" : "");
+    }
+
+    synchronized long abandoned() {
+        return abandoned;
     }
 
     synchronized long used() {

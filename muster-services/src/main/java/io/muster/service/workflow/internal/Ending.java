@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Secrets;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,12 @@ public sealed interface Ending {
                 new Closed(
                         end.state(),
                         end.result(),
-                        Fault.masked(end.failure(), secrets),
+                        Secrets.masked(end.failure(), secrets),
                         end.fault() == null ? null : end.fault().masking(secrets));
             case Parked park
             when !secrets.isEmpty() ->
                 new Parked(
-                        Fault.masked(park.reason(), secrets),
+                        Secrets.masked(park.reason(), secrets),
                         park.cause() == null
                                 ? null
                                 : Fault.detailed(park.cause()).masking(secrets).recorded(),

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Secrets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -82,16 +83,11 @@ public record Fault(
         return secrets.isEmpty()
                 ? this
                 : new Fault(
-                        type, masked(message, secrets), stack, cause == null ? null : cause.masking(secrets), thrown);
-    }
-
-    /** Returns a text with some texts masked. */
-    public static String masked(String text, List<String> secrets) {
-        String masked = text;
-        for (String secret : secrets) {
-            masked = masked.replace(secret, "***");
-        }
-        return masked;
+                        type,
+                        Secrets.masked(message, secrets),
+                        stack,
+                        cause == null ? null : cause.masking(secrets),
+                        thrown);
     }
 
     /** Returns this fault with another cause. */

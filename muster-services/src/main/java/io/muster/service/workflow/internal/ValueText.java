@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.UntypedJson;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.json.Json;
+import io.muster.service.job.Jobs;
 import io.muster.service.workflow.WorkflowDetails;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * them, and the field names in the bytes otherwise. An absent value is the empty string.
  */
 public final class ValueText {
+    private static final String MASKED = Json.write("***");
+
     private final WorkflowCatalog catalog;
     private final Set<String> sensitive;
 
@@ -46,6 +49,10 @@ public final class ValueText {
 
     /** Shows the input of a workflow. */
     public String input(String workflow, @Nullable Bytes bytes) {
+        // The input of a job is the argument of the activity that has the same name.
+        if (workflow.startsWith(Jobs.PREFIX) && UntypedJson.masksOnlyArgument(workflow, sensitive)) {
+            return firstOf(bytes, () -> MASKED, () -> MASKED);
+        }
         WorkflowType type = catalog.workflow(workflow);
         return firstOf(
                 bytes,

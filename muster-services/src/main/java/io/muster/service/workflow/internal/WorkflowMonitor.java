@@ -43,7 +43,11 @@ public final class WorkflowMonitor {
         this.driver = new Driver(node.host(), "muster-workflow-watchdog");
         node.telemetry().gauge("muster_activities_running", slots::used);
         node.telemetry().gauge("muster_activities_waiting", slots::waiting);
-        driver.start(watchdog::look);
+        node.telemetry().gauge("muster_activities_abandoned", slots::abandoned);
+        driver.start(() -> {
+            slots.abandonOverdue(this::abandoned);
+            return watchdog.look();
+        });
     }
 
     /** Returns the slots of this node's activities. */
@@ -95,6 +99,18 @@ public final class WorkflowMonitor {
                         + attempt.workflowKey() + " failed; "
                         + retry.map(delay -> "the next follows in " + delay).orElse("no other follows"),
                 StackTraces.unwrap(cause));
+    }
+
+    private void abandoned(ActivitySlots.Holder attempt, Throwable where) {
+        log.warn(
+                "MUSTER-1730" + attempt.activity(),
+                "MUSTER-1730 activity '" + attempt.activity() + "' of workflow " + attempt.workflowKey()
+                        + " has ignored its interrupt for " + ActivitySlots.GRACE.toSeconds()
+                        + " s, and its thread is abandoned. This node has " + slots.abandoned()
+                        + " such threads, and those beyond " + slots.abandonedMax()
+                        + " keep their activity slots. Give the call that hangs a timeout, and restart the node to end"
+                        + " them",
+                where);
     }
 
     /** Reports an execution that has ended as failed. */

@@ -149,11 +149,18 @@ public final class WorkflowType {
                             steps.context(),
                             () -> instances.with(code ->
                                     new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput)));
-            return ending.masking(input.secrets(encodedInput.array()));
+            return masked(ending, encodedInput);
         } catch (Exception e) {
-            return new Ending.Parked(
-                    "the workflow's instance failed: " + Fault.of(e).text(), e, -1);
+            return masked(
+                    new Ending.Parked(
+                            "the workflow's instance failed: " + Fault.of(e).text(), e, -1),
+                    encodedInput);
         }
+    }
+
+    /** Returns an ending with the sensitive values of an input masked in its texts. */
+    public Ending masked(Ending ending, Bytes encodedInput) {
+        return ending.masking(input.secrets(encodedInput.array()));
     }
 
     Bytes encodeInput(@Nullable Object value) {

@@ -96,6 +96,44 @@ class DurableTopicTest {
         }
     }
 
+    @Test
+    void aHandlerThatReturnsAtItsInterruptHasNotConsumedItsMessage() {
+        try (ServiceCluster cluster = cluster(1, services -> {})) {
+            DurableTopic<Integer> topic = topic(cluster.on("n1"));
+            Subscription first = topic.consume("audit", message -> {
+                try {
+                    cluster.on("n1").node().host().sleep(Duration.ofMinutes(message.value()));
+                    seen.add(message);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            });
+            topic.publishAll(range(0, 3));
+            cluster.sim().runFor(Duration.ofSeconds(2));
+            first.close();
+            var unused = topic(cluster.on("n2")).consume("audit", seen::add);
+            cluster.sim().runFor(Duration.ofSeconds(3));
+            assertEquals(range(0, 3), values());
+        }
+    }
+
+    @Test
+    void aHandlerThatClosesItsOwnSubscriptionHasConsumedItsMessage() {
+        try (ServiceCluster cluster = cluster(1, services -> {})) {
+            DurableTopic<Integer> topic = topic(cluster.on("n1"));
+            List<Subscription> own = new ArrayList<>();
+            own.add(topic.consume("audit", message -> {
+                seen.add(message);
+                own.getFirst().close();
+            }));
+            topic.publishAll(range(0, 3));
+            cluster.sim().runFor(Duration.ofSeconds(2));
+            var unused = topic(cluster.on("n2")).consume("audit", seen::add);
+            cluster.sim().runFor(Duration.ofSeconds(3));
+            assertEquals(range(0, 3), values());
+        }
+    }
+
     private static void publish(Services services) {
         for (int i = 0; i < 30; i++) {
             try {

@@ -17,6 +17,7 @@ import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.spi.Tracer;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** One attempt at an activity, on a thread of its own. It records its outcome; the run's thread watches its timeout. */
 final class ActivityRun {
     static final String SQL_PREFIX = "w/";
-
-    /** How long interrupted code has to return before its attempt fails without it. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration NOTABLE_WAIT = Duration.ofMillis(500);
     private static final ExponentialBackoff STALL =
@@ -59,6 +57,8 @@ final class ActivityRun {
     private long deadline;
     private @Nullable Long begunAt;
     private boolean timedOut;
+    /** While the code of an SQL step runs, a time by which its timeout has interrupted it. Otherwise null. */
+    private @Nullable Long sqlDeadline;
 
     /** When the attempt began to wait for a slot, or null. */
     private volatile @Nullable Long queuedAt;
@@ -128,6 +128,14 @@ final class ActivityRun {
         return timedOut || decided.get();
     }
 
+    private boolean interrupted() {
+        return !worker.leader().active() || givenUp() || sqlOverdue(Duration.ZERO);
+    }
+
+    private synchronized boolean sqlOverdue(Duration by) {
+        return sqlDeadline != null && host.nanoTime() - sqlDeadline >= by.toNanos();
+    }
+
     private synchronized JournalCommand.Timing timing() {
         long nanos = begunAt == null ? 0 : host.nanoTime() - begunAt;
         return new JournalCommand.Timing(
@@ -192,7 +200,12 @@ final class ActivityRun {
     private SqlSteps.@Nullable Result once(Bytes arguments) throws InterruptedException {
         ActivitySlots slots = worker.engine().catalog().monitor().slots();
         queuedAt = host.nanoTime();
-        ActivitySlots.Slot slot = slots.acquire(blocked -> worker.blocked(step.serial(), blocked));
+        ActivitySlots.Slot slot = slots.acquire(new ActivitySlots.Holder(
+                type.name(),
+                step.key().key(),
+                this::interrupted,
+                blocked -> worker.blocked(step.serial(), blocked),
+                worker.leader()::abandon));
         queuedAt = null;
         try {
             if (writer.journalFull()) {
@@ -209,7 +222,8 @@ final class ActivityRun {
                 result = call(arguments);
             } finally {
                 boolean late = leave();
-                result = late && result instanceof SqlSteps.Failed ? timeout() : result;
+                // Code may answer the interrupt by returning, with its work half done.
+                result = late ? timeout() : result;
                 deactivate.run();
                 span.end(
                         switch (result) {
@@ -240,7 +254,7 @@ final class ActivityRun {
                     operation(arguments),
                     type.transactional());
             return worker.engine().sql().run(sqlStep, connection -> {
-                Bytes result = type.attempt(arguments, attempt.with(connection));
+                Bytes result = inTransaction(arguments, connection);
                 requireFits(result);
                 return result;
             });
@@ -252,6 +266,25 @@ final class ActivityRun {
             host.sleep(Duration.ZERO);
             return new SqlSteps.Failed(e);
         }
+    }
+
+    /** Runs the code of an SQL step, and throws if it was interrupted, so that half of its work does not commit. */
+    private Bytes inTransaction(Bytes arguments, Connection connection) throws Exception {
+        Bytes result;
+        uncommitted(Waits.deadline(host, limit));
+        try {
+            result = type.attempt(arguments, attempt.with(connection));
+        } finally {
+            uncommitted(null);
+        }
+        if (decided.get() || !worker.leader().active()) {
+            throw new InterruptedException("the attempt was given up");
+        }
+        return result;
+    }
+
+    private synchronized void uncommitted(@Nullable Long until) {
+        sqlDeadline = until;
     }
 
     private SqlOperation operation(Bytes arguments) {
@@ -304,9 +337,9 @@ final class ActivityRun {
 
     /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
     Duration enforceTimeout() throws InterruptedException {
-        // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
         if (sql) {
-            return Driver.IDLE;
+            // An SQL step enforces its own timeout. Once its code has returned, only it knows whether it has committed.
+            return decideSqlTimeout() ? failWithoutCode() : Driver.IDLE;
         }
         synchronized (this) {
             if (inCode == null) {
@@ -318,14 +351,22 @@ final class ActivityRun {
             }
             if (!timedOut) {
                 timedOut = true;
-                deadline = Waits.deadline(host, GRACE);
+                deadline = Waits.deadline(host, ActivitySlots.GRACE);
                 inCode.interrupt();
-                return GRACE;
+                return ActivitySlots.GRACE;
             }
             if (!decided.compareAndSet(false, true)) {
                 return Driver.IDLE;
             }
         }
+        return failWithoutCode();
+    }
+
+    private synchronized boolean decideSqlTimeout() {
+        return sqlOverdue(ActivitySlots.GRACE) && decided.compareAndSet(false, true);
+    }
+
+    private Duration failWithoutCode() throws InterruptedException {
         write(timeout());
         finished = true;
         return Duration.ZERO;

@@ -114,7 +114,8 @@ abstract class ReplaySteps implements Steps {
         } catch (Throwable e) {
             // On a simulated node that has crashed, this throws again.
             host.sleep(Duration.ZERO);
-            ending = new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1);
+            ending = workflow.masked(
+                    new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1), input);
         }
         if (unwound) {
             return parked;

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Sensitive;
 import io.muster.service.Services;
+import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowDetails;
@@ -58,11 +60,26 @@ class SensitiveDataTest extends JournalFixture {
         }
     }
 
+    public static final class Logins {
+        public void call(@Sensitive String token) {
+            throw new IllegalStateException("no login with " + token, new IllegalArgumentException("401 for " + token));
+        }
+    }
+
+    public record Check() implements WorkflowCode<Card, String> {
+        @Override
+        public String run(Card card, WorkflowContext wf) {
+            throw new AssertionError("unexpected " + card);
+        }
+    }
+
     private static void deployExceptOnN3(Services services) {
         if (!services.node().id().equals("n3")) {
             Bank bank = services.workflowRegistry()
                     .activities(Bank.class, new RefusingBank(), name -> ActivityOptions.DEFAULT.withRetries(1));
             services.workflowRegistry().register(Pay.class, WorkflowOptions.named("pay"), () -> new Pay(bank));
+            services.workflowRegistry().register(Check.class, WorkflowOptions.named("check"), Check::new);
+            services.jobs().register(new Logins(), "call", JobOptions.DEFAULT);
         }
     }
 
@@ -94,6 +111,40 @@ class SensitiveDataTest extends JournalFixture {
             assertNoSecret(details.toString());
         }
         assertNoSecret(run.history() + " " + run.describe());
+        assertNoSecretInTheLog();
+    }
+
+    @Test
+    @SuppressWarnings("serial") // the reference only names the job
+    void theParameterOfAJobIsMaskedAlsoWhereALongOrMultiLineValueIsQuoted() throws Exception {
+        deployment = SensitiveDataTest::deployExceptOnN3;
+        workflows = open();
+        for (String token : List.of(PIN, PIN + "x".repeat(2000), PIN + "\n" + NUMBER)) {
+            var job = cluster.on("n1").jobs().of(Logins::call).enqueue(null, token, StartOptions.DEFAULT);
+            assertEquals(WorkflowState.FAILED, job.await(LIMIT).state());
+            for (String node : List.of("n1", "n3")) {
+                WorkflowDetails details = cluster.on(node)
+                        .workflows()
+                        .execution(job.type(), job.key())
+                        .details();
+                assertEquals("\"***\"", details.input());
+                assertNoSecret(details.toString());
+            }
+        }
+        assertNoSecretInTheLog();
+    }
+
+    @Test
+    void anErrorOfWorkflowCodeIsMasked() {
+        deployment = SensitiveDataTest::deployExceptOnN3;
+        workflows = open();
+        var run = workflows.start(Check.class, "k", new Card("Ann", NUMBER));
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("number=***"));
+        assertNoSecret(run.details().toString());
+        assertNoSecretInTheLog();
+    }
+
+    private void assertNoSecretInTheLog() {
         for (LogRecord line : logged("")) {
             StringWriter text =
                     new StringWriter().append(line.getMessage()).append(Arrays.toString(line.getParameters()));

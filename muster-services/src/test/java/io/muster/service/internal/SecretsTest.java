@@ -1,0 +1,38 @@
+package io.muster.service.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SecretsTest {
+    @Test
+    void aSecretIsMaskedWhereverItsTextIsCut() {
+        for (String secret :
+                List.of("eyJh.bGci...Oi" + "x".repeat(40), "first\r\n\tsecond\nthird", "key-\uD83D\uDD11-and-more")) {
+            for (int kept = 4; kept < secret.length() + 2; kept++) {
+                String shown = Names.shown("401 for " + secret, "401 for ".length() + kept);
+                String masked = Secrets.masked(shown + "; it follows", List.of(secret));
+                assertEquals("401 for ***; it follows", masked.replace(".", ""), shown);
+            }
+        }
+    }
+
+    @Test
+    void singleLinesAndLongBeginningsAreMasked() {
+        List<String> secrets = List.of("line one\n  line two", "0123456789abcdefghij");
+        assertEquals("{\"key\":\"***\\n  ***\"}", Secrets.masked("{\"key\":\"line one\\n  line two\"}", secrets));
+        assertEquals("token *** (2 more)", Secrets.masked("token 0123456789abcdefgh (2 more)", secrets));
+    }
+
+    @Test
+    void aSecretInsideAnotherHidesNoPartOfThatOne() {
+        assertEquals("for ***...", Secrets.masked("for user:4711:tok...", List.of("4711", "user:4711:token")));
+    }
+
+    @Test
+    void otherTextStays() {
+        String text = "pass the\n\tpassport... 12";
+        assertEquals(text, Secrets.masked(text, List.of("password", "12", "ab\n12")));
+    }
+}
