@@ -60,8 +60,8 @@ class SensitiveDataTest extends JournalFixture {
         }
     }
 
-    public static final class Logins {
-        public void call(@Sensitive String token) {
+    static final class Logins {
+        void call(@Sensitive String token) {
             throw new IllegalStateException("no login with " + token, new IllegalArgumentException("401 for " + token));
         }
     }
