@@ -2,7 +2,6 @@ package io.muster.cdi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -56,6 +55,7 @@ class RollbackSharingTest {
         }
     }
 
+    /** Injects the bean with the rollback, which does not know it. */
     @Replicated
     public static class Outside {
         private final List<Account> watched = new ArrayList<>();
@@ -67,21 +67,82 @@ class RollbackSharingTest {
         public void watch(String name) {
             watched.add(accounts.open(name));
         }
+
+        public long first() {
+            return watched.getFirst().balance;
+        }
     }
 
     @Test
-    void aHolderOutsideTheRollbackIsReportedAndTheRemedyWorks() {
-        try (Warnings warnings = new Warnings();
-                Container container = Container.of(Accounts.class, Covered.class, Outside.class)) {
-            List<String> found = warnings.with("MUSTER-1133");
-            assertEquals(1, found.size(), found::toString);
-            assertTrue(found.getFirst().contains("Outside.watched: may share objects of Account"), found::toString);
-
+    void everyHolderStillSharesTheObjectAfterARollback() {
+        try (Container container = Container.of(Accounts.class, Covered.class, Outside.class)) {
             container.get(Covered.class).watch("anna");
+            container.get(Outside.class).watch("anna");
             Accounts accounts = container.get(Accounts.class);
             assertThrows(IllegalArgumentException.class, () -> accounts.add("anna", -1));
             accounts.add("anna", 5);
+
             assertEquals(5, container.get(Covered.class).first());
+            assertEquals(5, container.get(Outside.class).first());
+        }
+    }
+
+    @Replicated
+    public static class Tags {
+        private final Map<String, List<String>> byItem = new HashMap<>();
+
+        @Write
+        public List<String> of(String item) {
+            return byItem.computeIfAbsent(item, any -> new ArrayList<>());
+        }
+
+        @Write(rollback = true)
+        public void add(String item, String tag) {
+            of(item).add(tag);
+            if (tag.isEmpty()) {
+                throw new IllegalArgumentException("empty");
+            }
+        }
+    }
+
+    @Replicated
+    public static class Featured {
+        private List<String> tags = new ArrayList<>();
+
+        @Write
+        public void show(List<String> shown) {
+            tags = shown;
+        }
+
+        public List<String> shown() {
+            return List.copyOf(tags);
+        }
+    }
+
+    /** Passes a list between two beans that do not know each other. */
+    @Replicated
+    public static class Editor {
+        @Inject
+        Tags tags;
+
+        @Inject
+        Featured featured;
+
+        @Write
+        public void feature(String item) {
+            featured.show(tags.of(item));
+        }
+    }
+
+    @Test
+    void aListThatAThirdBeanHasPassedStaysShared() {
+        try (Container container = Container.of(Tags.class, Featured.class, Editor.class)) {
+            container.get(Editor.class).feature("lamp");
+            Tags tags = container.get(Tags.class);
+            assertThrows(IllegalArgumentException.class, () -> tags.add("lamp", ""));
+            tags.add("lamp", "new");
+
+            assertEquals(List.of("new"), container.get(Featured.class).shown());
         }
     }
 }

@@ -13,6 +13,8 @@ import io.muster.testing.Sim;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -155,6 +157,63 @@ class SimulatedApplicationTest {
             sim.crash("n1");
             sim.restart("n1");
             assertEquals(2, sim.bean("n1", Buffered.class).add("good"));
+        }
+    }
+
+    /** Collects the rows of a batch outside the replicated bean. */
+    @ApplicationScoped
+    public static class Rows {
+        private final List<String> pending = new ArrayList<>();
+        private final List<String> stored = new ArrayList<>();
+
+        public void add(String row) {
+            pending.add(row);
+        }
+
+        public void flush() {
+            stored.addAll(pending);
+            pending.clear();
+        }
+
+        public List<String> stored() {
+            return List.copyOf(stored);
+        }
+    }
+
+    @Replicated
+    public static class Delegating {
+        @Inject
+        Rows rows;
+
+        @Write
+        public void add(String row) {
+            rows.add(row);
+            if (row.equals("bad")) {
+                throw new StackOverflowError();
+            }
+        }
+
+        @ApplyBatch
+        void flush() {
+            rows.flush();
+        }
+    }
+
+    @Test
+    void aBufferInAnInjectedBeanNeverPassesAVoidedWriteToTheHook() {
+        try (Sim sim = Sim.open(3, 1, Delegating.class, Rows.class)) {
+            sim.bean("n1", Delegating.class).add("good");
+            assertThrows(MusterException.class, () -> sim.bean("n1", Delegating.class)
+                    .add("bad"));
+            sim.advance(Duration.ofSeconds(10));
+            assertEquals(List.of("good"), sim.bean("n1", Rows.class).stored());
+            MusterException halted = assertThrows(MusterException.class, () -> sim.bean("n1", Delegating.class)
+                    .add("next"));
+            assertTrue(halted.getMessage().contains("Rows.pending"), halted::getMessage);
+            sim.crash("n1");
+            sim.restart("n1");
+            sim.bean("n1", Delegating.class).add("next");
+            assertEquals(List.of("good", "next"), sim.bean("n1", Rows.class).stored());
         }
     }
 

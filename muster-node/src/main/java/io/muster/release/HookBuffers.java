@@ -39,6 +39,11 @@ public final class HookBuffers {
         }
     }
 
+    /** Records the name of a buffer in another object, which cannot be reset. */
+    public void recordOpaque(String name) {
+        opaque = name;
+    }
+
     /** Records the primitive fields after the hook has run, because it may keep the index that it has stored there. */
     public void onBatchApplied() {
         primitives.replaceAll(CacheField::current);

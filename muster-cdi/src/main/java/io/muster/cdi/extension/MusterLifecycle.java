@@ -5,6 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.replica.BeanCode;
@@ -12,7 +13,6 @@ import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
-import io.muster.cdi.extension.replica.RollbackCheck;
 import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
@@ -25,12 +25,10 @@ import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +57,7 @@ public final class MusterLifecycle {
     private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable Running running;
     private volatile CallMeters meters = CallMeters.NONE;
-    private volatile Map<Class<?>, Set<Field>> caches = Map.of();
+    private volatile LocalState local = new LocalState(Map.of(), Map.of());
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     /** The objects that exist while the node runs. */
@@ -90,18 +88,18 @@ public final class MusterLifecycle {
             Problems problems,
             Consumer<RuntimeException> onFailure) {
         InterceptorCheck check = new InterceptorCheck(container, interceptors, problems);
-        RollbackCheck rollbacks = new RollbackCheck(container, deployment.byClass());
+
         for (ReplicatedBean<?> bean : deployment.beans()) {
             check.check(bean);
             check.checkDecorators(bean);
             try {
                 ReplicaInstances.validate(bean, container, targets, deployment.byClass(), problems);
-                rollbacks.check(bean, problems);
+
             } catch (RuntimeException e) {
                 onFailure.accept(e);
             }
         }
-        caches = LocalValueCheck.check(deployment, container, problems);
+        local = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
     }
 
@@ -126,7 +124,7 @@ public final class MusterLifecycle {
         ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, targets, deployment.byClass());
         instances = plain;
         plain.inject();
-        plain.recordCaches(caches);
+        plain.recordLocalState(local);
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
         deployment.byGroup().forEach((group, beans) -> {

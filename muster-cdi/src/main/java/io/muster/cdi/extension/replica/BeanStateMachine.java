@@ -113,6 +113,7 @@ public final class BeanStateMachine
         this.table = table;
         this.beans = beans;
         this.plain = plain;
+
         for (ReplicatedBean<?> bean : beans) {
             states.put(bean.name(), BeanState.of(bean, plain.of(bean)));
             if (!hooked.isEmpty()) {

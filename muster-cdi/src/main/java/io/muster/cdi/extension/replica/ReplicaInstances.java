@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.release.CacheField;
@@ -36,6 +37,8 @@ public final class ReplicaInstances {
 
     private final Map<Class<?>, Object> byClass = new HashMap<>();
     private final Map<Class<?>, List<CacheField>> caches = new HashMap<>();
+    private final Map<Class<?>, String> outsideBuffers = new HashMap<>();
+    private final RollbackScopes rollbackScopes;
 
     /** An instance and the container objects needed to destroy it. */
     private record Made<T>(
@@ -79,6 +82,7 @@ public final class ReplicaInstances {
         for (ReplicatedBean<?> bean : beans) {
             make(bean, container, targets, all);
         }
+        rollbackScopes = new RollbackScopes(List.copyOf(beans), this::injectedInto);
     }
 
     private <T> void make(
@@ -199,11 +203,12 @@ public final class ReplicaInstances {
         made.values().forEach(Made::ready);
     }
 
-    /** Records the first values of the cache fields of each class. Call it after {@link #inject()}. */
-    public void recordCaches(Map<Class<?>, Set<Field>> fields) {
+    /** Records the first values of the cache fields, and the buffers of hooks. Call it after {@link #inject()}. */
+    public void recordLocalState(LocalState local) {
+        outsideBuffers.putAll(local.outsideBuffers());
         byClass.forEach((type, instance) -> caches.put(
                 type,
-                fields.getOrDefault(type, Set.of()).stream()
+                local.caches().getOrDefault(type, Set.of()).stream()
                         .map(field -> new CacheField(field, instance))
                         .toList()));
     }
@@ -227,8 +232,12 @@ public final class ReplicaInstances {
         return bean.javaClass().cast(one.instance());
     }
 
+    RollbackScopes rollbackScopes() {
+        return rollbackScopes;
+    }
+
     /** Returns the replicated beans that are injected into a bean. */
-    List<ReplicatedBean<?>> injectedInto(ReplicatedBean<?> bean) {
+    private List<ReplicatedBean<?>> injectedInto(ReplicatedBean<?> bean) {
         Collection<Class<?>> types = Objects.requireNonNull(made.get(bean)).neighbours();
         return made.keySet().stream()
                 .filter(other -> types.contains(other.javaClass()))
@@ -247,6 +256,10 @@ public final class ReplicaInstances {
 
     /** Records the fields in which the writes of a bean may collect data for a batch hook. */
     void recordBuffers(ReplicatedBean<?> bean, HookBuffers buffers) {
+        String outside = outsideBuffers.get(bean.javaClass());
+        if (outside != null) {
+            buffers.recordOpaque(outside);
+        }
         buffers.record(
                 bean.javaClass(), of(bean), bean.own() != null, field -> field.isAnnotationPresent(Inject.class));
     }

@@ -2,21 +2,21 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.LiveState;
+import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The encoded state of the beans that one {@code @Write(rollback = true)} can change. Confined to the applier. */
+/** The encoded state of the beans that one {@code @Write(rollback = true)} concerns. Confined to the applier. */
 final class Rollback {
     private final ReplicaInstances instances;
     private final Map<String, BeanState> states;
-    private final Set<BeanState> included = new HashSet<>();
+    private final RollbackScopes scopes;
     private final List<ReplicatedBean<?>> owners = new ArrayList<>();
     private final List<Saved> saved = new ArrayList<>();
 
@@ -25,34 +25,38 @@ final class Rollback {
     private record Saved(List<BeanState> beans, byte[] bytes) {}
 
     Rollback(ReplicaInstances instances, Map<String, BeanState> states) {
+        this.scopes = instances.rollbackScopes();
         this.instances = instances;
         this.states = states;
     }
 
-    /** Saves a bean, unless it is saved already, and the replicated beans that it can call directly. */
+    /** Saves the beans that a write of this bean concerns, unless they are saved already. */
     void include(ReplicatedBean<?> bean) {
-        List<BeanState> beans = new ArrayList<>();
-        collect(bean, beans);
-        if (beans.isEmpty()) {
+        try {
+            save(scopes.withHolders(bean));
+        } catch (NotEncodableException e) {
+            // Earlier releases ran the write whatever the other beans held, so a stored entry must still run.
+            save(scopes.changedBy(bean));
+        }
+    }
+
+    private void save(Set<ReplicatedBean<?>> scope) {
+        List<ReplicatedBean<?>> added =
+                scope.stream().filter(bean -> !owners.contains(bean)).toList();
+        if (added.isEmpty()) {
             return;
         }
+        List<BeanState> beans = added.stream()
+                .map(bean -> Objects.requireNonNull(states.get(bean.name())))
+                .toList();
         LiveState.Survey survey =
                 LiveState.forRollback(beans.stream().map(BeanState::fields).toList());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Packer out = new Packer(bytes);
         beans.forEach(state -> state.write(out, survey));
         out.flush();
-        included.addAll(beans);
+        owners.addAll(added);
         saved.add(new Saved(beans, bytes.toByteArray()));
-    }
-
-    private void collect(ReplicatedBean<?> bean, List<BeanState> beans) {
-        BeanState state = Objects.requireNonNull(states.get(bean.name()));
-        if (!included.contains(state) && !beans.contains(state)) {
-            beans.add(state);
-            owners.add(bean);
-            instances.injectedInto(bean).forEach(other -> collect(other, beans));
-        }
     }
 
     /** Restores the saved beans. An exception from here halts the replica, whose state is then undefined. */

@@ -1,8 +1,10 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -45,6 +47,7 @@ public final class LocalValueCheck {
     private final Problems problems;
     private final boolean onlyWarn;
     private final boolean releases;
+    private final Set<Field> changedByWrites = new HashSet<>();
 
     private LocalValueCheck(
             ReplicatedBean<?> bean, Deployment deployment, CodeWalk code, BeanContainer container, Problems problems) {
@@ -67,18 +70,40 @@ public final class LocalValueCheck {
                 true);
     }
 
-    /**
-     * Checks all replicated beans.
-     *
-     * @return for each replicated class, its transient fields that reads fill and writes invalidate
-     */
-    public static Map<Class<?>, Set<Field>> check(Deployment deployment, BeanContainer container, Problems problems) {
+    /** Checks all replicated beans, and returns the fields that their writes change outside the state. */
+    public static LocalState check(Deployment deployment, BeanContainer container, Problems problems) {
         CodeWalk code = new CodeWalk();
         Map<Class<?>, Set<Field>> caches = new HashMap<>();
+        Map<Class<?>, String> buffers = new HashMap<>();
+        List<LocalValueCheck> checks = new ArrayList<>();
         for (ReplicatedBean<?> bean : deployment.beans()) {
-            caches.put(bean.javaClass(), new LocalValueCheck(bean, deployment, code, container, problems).run());
+            LocalValueCheck check = new LocalValueCheck(bean, deployment, code, container, problems);
+            caches.put(bean.javaClass(), check.run());
+            checks.add(check);
         }
-        return caches;
+        for (LocalValueCheck check : checks) {
+            check.outsideBuffer(checks).ifPresent(name -> buffers.put(check.bean.javaClass(), name));
+        }
+        return new LocalState(caches, buffers);
+    }
+
+    /** Returns a field outside the replicated beans that both a write of the group and this bean's hook change. */
+    private Optional<String> outsideBuffer(List<LocalValueCheck> all) {
+        if (bean.batchHook() == null || bean.own() != null) {
+            return Optional.empty();
+        }
+        Set<Field> drained = new HashSet<>();
+        SnapshotMethodReader.annotated(bean.javaClass(), new MethodTable(bean.type(), new Problems()), ApplyBatch.class)
+                .forEach(hook -> analyze(hook, drained));
+        return all.stream()
+                .filter(other -> other.bean.group().equals(bean.group()))
+                .flatMap(other -> other.changedByWrites.stream())
+                .filter(drained::contains)
+                .filter(field -> Modifier.isStatic(field.getModifiers())
+                        || all.stream()
+                                .noneMatch(other -> field.getDeclaringClass().isAssignableFrom(other.bean.javaClass())))
+                .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
+                .min(String::compareTo);
     }
 
     private static boolean isStored(ReplicatedBean<?> bean, Field field) {
@@ -101,6 +126,7 @@ public final class LocalValueCheck {
         for (Method write : writes) {
             analyze(write, written).ifPresent(findings -> first.put(write, findings));
         }
+        changedByWrites.addAll(written);
         if (!savesItself(bean)) {
             table.reads().values().forEach(read -> analyze(read, cached));
             local.changed().addAll(written);

@@ -1,0 +1,14 @@
+package io.muster.cdi.extension.model;
+
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The fields that writes change and that no snapshot contains.
+ *
+ * @param caches for each replicated class, its transient fields that reads fill and writes invalidate
+ * @param outsideBuffers for a class with a batch hook, the name of a field of another class that writes fill and the
+ *     hook changes
+ */
+public record LocalState(Map<Class<?>, Set<Field>> caches, Map<Class<?>, String> outsideBuffers) {}
