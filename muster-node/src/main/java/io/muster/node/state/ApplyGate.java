@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApplyGate {
 
+    /** The detail of a failure that a {@link Marker} has reported. */
+    public static final String ENDED_PROCESSES = "two processes have ended in the write";
+
     private static final int DECISIONS_KEPT = 4096;
     private static final long SLOW_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -51,11 +54,24 @@ public final class ApplyGate {
         Runnable open(String group, int id, ApplyGate gate);
     }
 
+    /** Tells the next process in which replayed write this one has ended. Only the applier calls its methods. */
+    public interface Marker {
+
+        /**
+         * Records that a write begins. Returns false if it must not run, because earlier processes have ended in it.
+         */
+        boolean begin(EntryId write);
+
+        /** Records that no write runs. */
+        void end();
+    }
+
     private final EntryId stored;
     private final LongSupplier nanoTime;
     private final RepeatedWrites repeats;
     private final AtomicReference<@Nullable Entry> running = new AtomicReference<>();
     private Runnable attention = () -> {};
+    private @Nullable Marker marker;
 
     // The term of each promised write by its index.
     private final TreeMap<Long, Long> promises = new TreeMap<>();
@@ -91,6 +107,11 @@ public final class ApplyGate {
     public void open(String group, int id, Recovery recovery) {
         HeapReserve.fill();
         attention = recovery.open(group, id, this);
+    }
+
+    /** Records each replayed write in a marker. Must be called before the first entry is applied. */
+    public void markWith(Marker replayed) {
+        marker = replayed;
     }
 
     public RepeatedWrites repeats() {
@@ -250,6 +271,16 @@ public final class ApplyGate {
 
     void beginEntry(Entry entry) {
         running.lazySet(entry);
+        if (marker != null
+                && entry.kind() == EntryKind.COMMAND
+                && isReplayed(entry.id())
+                && decision(entry.index()) == null) {
+            if (!marker.begin(entry.id())) {
+                throw new WriteFailedException(entry.index(), ENDED_PROCESSES, null, null);
+            }
+        } else if (marker != null) {
+            marker.end();
+        }
     }
 
     /**
@@ -270,6 +301,9 @@ public final class ApplyGate {
     private void leave() {
         applier = null;
         running.lazySet(null);
+        if (marker != null) {
+            marker.end();
+        }
     }
 
     /** Stops the group, because an entry has left the state dirty. */

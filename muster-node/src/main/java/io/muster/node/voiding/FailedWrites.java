@@ -55,6 +55,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
             Consumer<Throwable> halt) {}
 
     private final Node node;
+    private final LogDevice files;
     private final PromiseFile promises;
     private final long startedMillis;
     private final Map<ApplyGate, Task> tasks = new HashMap<>();
@@ -63,6 +64,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
     /** Reads the promises in the data directory. */
     public FailedWrites(Node node, LogDevice files) {
         this.node = node;
+        this.files = files;
         this.promises = new PromiseFile(files);
         this.startedMillis = node.clock.millis();
     }
@@ -97,6 +99,9 @@ public final class FailedWrites implements ApplyGate.Recovery {
             } else {
                 gate.failedBefore(note.write());
             }
+        }
+        if (ReplayMarker.isNeeded() && node.ports.peerAdmission().hasStorage()) {
+            gate.markWith(new ReplayMarker(files, id));
         }
         return () -> attend(group, gate);
     }

@@ -78,9 +78,7 @@ final class StopRecovery {
         WriteFailedException failure = stop == null ? null : stop.failure();
         this.missed = failure == null ? null : failure.missed();
         boolean explained = failure != null && (failure.getCause() != null || missed != null);
-        this.detail = failure != null && explained
-                ? failure.detail()
-                : group.describe(entry) + (stop == null ? " does not return" : " was given up");
+        this.detail = failure != null && explained ? failure.detail() : group.describe(entry) + symptom(stop);
         this.scan = stop == null
                 ? new LogScan(
                         group,
@@ -95,6 +93,16 @@ final class StopRecovery {
             LOG.log(Level.ERROR, headline(), failure.getCause());
             recordFailure();
         }
+    }
+
+    private static String symptom(ApplyGate.@Nullable Stop stop) {
+        if (stop == null) {
+            return " does not return";
+        }
+        WriteFailedException failure = stop.failure();
+        return failure != null && failure.detail().equals(ApplyGate.ENDED_PROCESSES)
+                ? " has ended two processes, whose JVM exits when its heap is full"
+                : " was given up";
     }
 
     private String headline() {
