@@ -11,11 +11,14 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonMembers {
     private static final Set<String> NAMING = Set.of("JsonProperty", "JsonbProperty", "JsonGetter");
+    private static final Pattern SEPARATORS = Pattern.compile("[-_. \\p{Cntrl}]");
     private static final Set<String> SUBTYPES = Set.of("JsonSubTypes", "JsonbTypeInfo");
 
     private final Set<Class<?>> seen = new HashSet<>();
@@ -33,6 +37,8 @@ final class JsonMembers {
     private final Set<String> others = new HashSet<>();
     private final Set<String> plainNames = new TreeSet<>();
     private final Set<String> dropped = new HashSet<>();
+    private final Map<String, List<Field>> fieldsByName = new HashMap<>();
+    private final Set<Class<?>> open = new HashSet<>();
     private final boolean isSet;
     private Class<?> owner = Object.class;
     private boolean usesJsonb;
@@ -53,6 +59,22 @@ final class JsonMembers {
     /** Returns whether the type that is stored as JSON is itself an unordered set, as opposed to containing one. */
     boolean isSet() {
         return isSet;
+    }
+
+    /** Returns the fields that a member of an object may stand for, in a class, its superclasses and its subclasses. */
+    List<Field> fields(Class<?> type, String name) {
+        return fieldsByName.getOrDefault(plain(name), List.of()).stream()
+                .filter(field -> isRelated(type, field.getDeclaringClass()))
+                .toList();
+    }
+
+    /** Returns whether the objects of a class can have members with any name. */
+    boolean hasExtraMembers(Class<?> type) {
+        return open.stream().anyMatch(each -> isRelated(type, each));
+    }
+
+    private static boolean isRelated(Class<?> one, Class<?> other) {
+        return one.isAssignableFrom(other) || other.isAssignableFrom(one);
     }
 
     boolean holdsSet(String name) {
@@ -92,11 +114,14 @@ final class JsonMembers {
                         type.getDeclaredConstructors())
                 .flatMap(Stream::of)
                 .flatMap(element -> Stream.of(element.getAnnotations()))
-                .forEach(this::visitAnnotation);
+                .forEach(annotation -> visitAnnotation(type, annotation));
         for (Field field : type.getDeclaredFields()) {
             if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
                 for (String name : names(field)) {
                     plainNames.add(plain(name));
+                    fieldsByName
+                            .computeIfAbsent(plain(name), any -> new ArrayList<>())
+                            .add(field);
                     (isUnordered(field.getType()) ? sets : others).add(Masks.hash(name));
                     if (field.isAnnotationPresent(Sensitive.class)) {
                         sensitive.add(Masks.ofMember(type.getSimpleName(), name, List.of()));
@@ -111,7 +136,10 @@ final class JsonMembers {
         }
     }
 
-    private void visitAnnotation(Annotation annotation) {
+    private void visitAnnotation(Class<?> annotated, Annotation annotation) {
+        if (annotation.annotationType().getSimpleName().matches("JsonAny[GS]etter")) {
+            open.add(annotated);
+        }
         usesJsonb |= annotation.annotationType().getName().startsWith("jakarta.json.bind.");
         if (SUBTYPES.contains(annotation.annotationType().getSimpleName())
                 && attribute(annotation, "value") instanceof Annotation[] subtypes) {
@@ -151,7 +179,7 @@ final class JsonMembers {
         return "";
     }
 
-    private static @Nullable Object attribute(Annotation annotation, String name) {
+    static @Nullable Object attribute(Annotation annotation, String name) {
         try {
             return annotation.annotationType().getMethod(name).invoke(annotation);
         } catch (ReflectiveOperationException absent) {
@@ -178,6 +206,6 @@ final class JsonMembers {
 
     /** Returns a name in the form that all naming strategies of the JSON libraries agree on. */
     private static String plain(String name) {
-        return name.replaceAll("[-_. \\p{Cntrl}]", "").toLowerCase(Locale.ROOT);
+        return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 }

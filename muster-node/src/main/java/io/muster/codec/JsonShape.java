@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements Shape<Object> {
     private static final int DETAIL_MAX = 300;
+    private static final Pattern EXPONENT = Pattern.compile("\\dE\\d");
 
     /** Returns the JSON tree of a value. */
     @Nullable
     Object tree(Object value) {
         try {
-            return JsonText.parse(binding.write(value, type), LinkedHashMap::new);
+            String json = binding.write(value, type);
+            Object tree = JsonText.parseKeepingDoubles(json);
+            return EXPONENT.matcher(json).find() ? withIntegers(tree, JsonPosition.of(members, type)) : tree;
         } catch (Exception e) {
             throw refusal("cannot be written as JSON", e, "");
         }
@@ -59,7 +63,7 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
 
     @Override
     public void write(Packer out, Object value) {
-        Object tree = out.sorts() ? canonical(tree(value), members.isSet(), false) : tree(value);
+        Object tree = out.sorts() ? canonical(tree(value), false) : tree(value);
         if (out.sorts() && out.sortOrders() == SortOrders.Policy.REFUSE) {
             // The caller must learn now that no node could decode the value.
             try {
@@ -81,7 +85,7 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         Object value = value(stored);
         Losses losses = Losses.current();
         if (losses != null && losses.inspectsJson()) {
-            reportIgnored(canonical(stored, members.isSet(), false), canonical(tree(value), members.isSet(), false));
+            reportIgnored(canonical(stored, false), canonical(tree(value), false));
         }
         return value;
     }
@@ -113,27 +117,38 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
 
     @Override
     public long digest(Object value, int depth) {
-        return Digests.of(JsonText.write(canonical(tree(value), members.isSet(), true)));
+        return Digests.of(JsonText.write(canonical(tree(value), true)));
+    }
+
+    private @Nullable Object canonical(@Nullable Object tree, boolean forDigest) {
+        return canonical(tree, JsonPosition.of(members, type), members.isSet(), forDigest);
     }
 
     /**
-     * Returns a copy of a JSON tree in which properties are sorted by name and the elements of sets are sorted. {@code
-     * set} is true if the tree itself represents a set. If {@code forDigest} is true, trailing zeros are stripped from
-     * numbers, because a JSON library may drop them.
+     * Returns a copy of a JSON tree in which the members of objects and the elements of sets are sorted, unless their
+     * declared type has an order.
+     *
+     * @param setName whether the tree has the name of a set field; only such sets have always been sorted
+     * @param forDigest whether to sort as earlier releases did, and to strip the trailing zeros that a JSON library may
+     *     drop from numbers
      */
-    private @Nullable Object canonical(@Nullable Object tree, boolean set, boolean forDigest) {
+    private @Nullable Object canonical(
+            @Nullable Object tree, JsonPosition position, boolean setName, boolean forDigest) {
         if (tree instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> sorted = new TreeMap<>();
+            Map<String, @Nullable Object> copy =
+                    position.ordersMembers() && !forDigest ? new LinkedHashMap<>() : new TreeMap<>();
             map.forEach((key, value) -> {
                 String name = String.valueOf(key);
-                sorted.put(name, canonical(value, members.holdsSet(name), forDigest));
+                JsonPosition inner = value instanceof Map || value instanceof List ? position.member(name) : position;
+                copy.put(name, canonical(value, inner, members.holdsSet(name), forDigest));
             });
-            return new LinkedHashMap<>(sorted);
+            return new LinkedHashMap<>(copy);
         }
         if (tree instanceof List<?> list) {
             List<@Nullable Object> elements = new ArrayList<>();
-            list.forEach(element -> elements.add(canonical(element, false, forDigest)));
-            if (set) {
+            JsonPosition inner = position.element();
+            list.forEach(element -> elements.add(canonical(element, inner, false, forDigest)));
+            if (setName && (forDigest || position.mayBeSet())) {
                 elements.sort(Comparator.comparing(JsonText::write));
             }
             return elements;
@@ -141,5 +156,24 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         return forDigest && tree instanceof Number number
                 ? new BigDecimal(number.toString()).stripTrailingZeros()
                 : tree;
+    }
+
+    /** Replaces whole doubles by integers where the declared type restores them, which is the released encoding. */
+    private static @Nullable Object withIntegers(@Nullable Object tree, JsonPosition position) {
+        if (position.isUntyped()) {
+            return tree;
+        }
+        if (tree instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> copy = new LinkedHashMap<>();
+            map.forEach((key, value) ->
+                    copy.put(String.valueOf(key), withIntegers(value, position.member(String.valueOf(key)))));
+            return copy;
+        }
+        if (tree instanceof List<?> list) {
+            List<@Nullable Object> copy = new ArrayList<>();
+            list.forEach(element -> copy.add(withIntegers(element, position.element())));
+            return copy;
+        }
+        return tree instanceof Double whole && whole != 0 ? JsonText.parse(whole.toString(), LinkedHashMap::new) : tree;
     }
 }

@@ -3,6 +3,7 @@ package io.muster.codec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ public final class JsonText {
     private final String text;
     private final Supplier<Map<String, @Nullable Object>> maps;
     private int at;
+    private boolean keepsDoubles;
 
     private JsonText(String text, Supplier<Map<String, @Nullable Object>> maps) {
         this.text = text;
@@ -37,11 +39,24 @@ public final class JsonText {
      * IllegalArgumentException} if the text is invalid.
      */
     public static @Nullable Object parse(String text, Supplier<Map<String, @Nullable Object>> maps) {
-        JsonText parser = new JsonText(text, maps);
-        Object value = parser.value(0);
-        parser.skipSpace();
-        if (parser.at < text.length()) {
-            throw parser.expected("the end");
+        return new JsonText(text, maps).document();
+    }
+
+    /**
+     * Like {@link #parse}, but a number is a {@code Double} if only that class writes it back as a floating-point
+     * number of the same sign: {@code -0.0}, and a whole number such as {@code 1.2345678E7}.
+     */
+    static @Nullable Object parseKeepingDoubles(String text) {
+        JsonText parser = new JsonText(text, LinkedHashMap::new);
+        parser.keepsDoubles = true;
+        return parser.document();
+    }
+
+    private @Nullable Object document() {
+        Object value = value(0);
+        skipSpace();
+        if (at < text.length()) {
+            throw expected("the end");
         }
         return value;
     }
@@ -155,6 +170,13 @@ public final class JsonText {
             number = decimal(word);
         } catch (NumberFormatException e) {
             throw expected("a number of at most " + DIGITS_MAX + " digits");
+        }
+        if (keepsDoubles
+                && (word.equals("-0.0")
+                        || (number.scale() == 0
+                                && word.contains("E")
+                                && Double.valueOf(word).toString().equals(word)))) {
+            return Double.valueOf(word);
         }
         int bits = number.scale() == 0 ? number.unscaledValue().bitLength() : Long.SIZE;
         if (bits < Integer.SIZE) {
