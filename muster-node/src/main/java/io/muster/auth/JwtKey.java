@@ -100,21 +100,35 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
         throw failure;
     }
 
-    /** Parses a JWK or JWK set. Skips keys that are not for signatures, which identity providers often include. */
+    /**
+     * Parses a JWK or JWK set. Skips keys that are not for signatures and keys that cannot be used (RFC 7517, section
+     * 5). Throws the cause for the first such key if no other remains.
+     */
     private static List<JwtKey> jwks(String text) throws GeneralSecurityException {
         Object tree = JsonText.parse(text, TreeMap::new);
         List<?> members = tree instanceof Map<?, ?> set && set.get("keys") instanceof List<?> list
                 ? list
                 : Stream.ofNullable(tree).toList();
         List<JwtKey> keys = new ArrayList<>();
+        GeneralSecurityException unusable = null;
         for (Object member : members) {
             if (member instanceof Map<?, ?> jwk && !"enc".equals(jwk.get("use"))) {
                 JwtAlgorithm only = JwtAlgorithm.named(jwk.get("alg"));
-                Key key = only == null && jwk.containsKey("alg") ? null : jwk(jwk);
-                if (key != null) {
-                    keys.add(of(key, jwk.get("kid"), only));
+                try {
+                    Key key = only == null && jwk.containsKey("alg") ? null : jwk(jwk);
+                    if (key != null) {
+                        keys.add(of(key, jwk.get("kid"), only));
+                    }
+                } catch (GeneralSecurityException | IllegalArgumentException e) {
+                    GeneralSecurityException cause = e instanceof GeneralSecurityException known
+                            ? known
+                            : new InvalidKeySpecException("a JWK is damaged; export it again", e);
+                    unusable = unusable == null ? cause : unusable;
                 }
             }
+        }
+        if (keys.isEmpty() && unusable != null) {
+            throw unusable;
         }
         return keys;
     }

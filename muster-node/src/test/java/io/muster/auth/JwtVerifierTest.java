@@ -171,6 +171,22 @@ class JwtVerifierTest {
     }
 
     @Test
+    void anUnusableKeyDoesNotSpoilAKeySet() throws Exception {
+        Issuer issuer = new Issuer();
+        Issuer weak = new Issuer("RS256", "RSA", 1024, "SHA256withRSA");
+        String unusable = String.join(
+                ",",
+                weak.jwk("weak"),
+                issuer.jwk("curve").replace("P-256", "secp256k1"),
+                "{'kty':'RSA'},{'kty':'oct','k':'A'},{'kty':'OKP','crv':'Ed25519','x':'AAAA'},7".replace('\'', '"'));
+        JwtVerifier verifier = verifier("{\"keys\":[" + unusable + "," + issuer.jwk("k") + "]}", ANY);
+
+        assertEquals("n1", verifier.verify(issuer.sign(CLAIMS), NOW).subject());
+        refuses(verifier, weak.sign(CLAIMS), "no key for RS256");
+        refusesFile("{\"keys\":[" + unusable + "]}", "2048");
+    }
+
+    @Test
     void reloadingReplacesTheVerificationKeysOnlyIfTheKeyFileIsValid() throws Exception {
         Issuer first = new Issuer();
         Issuer second = new Issuer();
