@@ -3,11 +3,15 @@ package io.muster.discovery;
 import io.muster.MusterConfig;
 import io.muster.spi.PeerDiscovery;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.naming.Context;
@@ -22,6 +26,9 @@ import javax.naming.directory.InitialDirContext;
 /** Finds nodes in DNS SRV records, with the JDK's DNS provider. Priority and weight are ignored. */
 final class SrvDiscovery implements PeerDiscovery {
     private static final Pattern RECORD = Pattern.compile("\\d+ \\d+ ([1-9]\\d*) ([\\w.-]+)\\.");
+
+    private static final Pattern SERVER = Pattern.compile("dns://(\\[[^\\]]+]|[^:/ ]+)(?::(\\d+))?");
+    private static final int DNS_PORT = 53;
 
     private final String name;
     private final String server;
@@ -60,7 +67,7 @@ final class SrvDiscovery implements PeerDiscovery {
 
     private List<String> addresses(DirContext dns) throws NamingException, IOException {
         List<String> addresses = new ArrayList<>();
-        for (String text : records(dns, name, "SRV")) {
+        for (String text : services(dns)) {
             Matcher record = RECORD.matcher(text);
             if (record.matches() && addresses.size() < Discovery.ADDRESSES_MAX) {
                 hosts(dns, record.group(2)).forEach(host -> addresses.add(host + ":" + record.group(1)));
@@ -70,6 +77,24 @@ final class SrvDiscovery implements PeerDiscovery {
             throw new IOException(name + " has no SRV record with a target and a port: give the fully qualified name");
         }
         return addresses;
+    }
+
+    /** A UDP answer may lack records without saying so. If no server answers over TCP, it is all that there is. */
+    private Set<String> services(DirContext dns) throws NamingException {
+        Set<String> found = new LinkedHashSet<>(records(dns, name, "SRV"));
+        // The provider has replaced an empty URL by those of the system's servers.
+        for (Matcher url = SERVER.matcher(String.valueOf(dns.getEnvironment().get(Context.PROVIDER_URL)));
+                !found.isEmpty() && url.find(); ) {
+            try {
+                int port = url.group(2) == null ? DNS_PORT : Integer.parseInt(url.group(2));
+                found.addAll(SrvOverTcp.records(new InetSocketAddress(url.group(1), port), name));
+                break;
+            } catch (IOException e) {
+                System.getLogger(SrvDiscovery.class.getName())
+                        .log(Level.DEBUG, "no SRV records over TCP from " + url.group(), e);
+            }
+        }
+        return found;
     }
 
     /**

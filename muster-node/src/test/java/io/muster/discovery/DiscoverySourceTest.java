@@ -81,4 +81,17 @@ class DiscoverySourceTest {
                     "[127.0.0.1:7, 127.0.0.1:40000]", asked(source).addresses().toString());
         }
     }
+
+    @Test
+    void readsAllSrvRecordsThoughTheUdpAnswerHidesSome() throws IOException {
+        try (NameServer server = new NameServer()) {
+            DiscoverySource source = source("srv=_muster._tcp.test srv-server=" + server.address(), null);
+            server.ports = List.of(1, 2, 3, 4, 40_000);
+            server.udpLimit = 3;
+            assertEquals(5, asked(source).addresses().size());
+
+            server.closeTcp();
+            assertEquals(3, asked(source).addresses().size());
+        }
+    }
 }
