@@ -36,6 +36,26 @@ public interface Tracer {
     }
 
     /**
+     * Like {@link #start(String, String, String, Map)}, with the trace state of the parent. By default, this method
+     * ignores that state.
+     *
+     * @param parent the parent span as returned by {@link #traceParent}, or null
+     * @param state the parent's state as returned by {@link #traceState}, or null
+     * @param trace the key that identifies the trace if there is no parent
+     * @param name the name of the operation
+     * @param attributes the attributes of the span
+     * @return the span, which the caller must end
+     */
+    default Span start(
+            @Nullable String parent,
+            @Nullable String state,
+            String trace,
+            String name,
+            Map<String, String> attributes) {
+        return start(parent, trace, name, attributes);
+    }
+
+    /**
      * Starts a span as a child of the calling thread's current span, or else as the root of a new trace. A tracer that
      * overrides this method should also override {@link Span#traceParent}. By default, this method behaves like
      * {@link #start(String, String, Map)}.
@@ -51,6 +71,11 @@ public interface Tracer {
 
     /** {@return the calling thread's current span as a W3C {@code traceparent}, or null if there is none} */
     default @Nullable String traceParent() {
+        return null;
+    }
+
+    /** {@return the W3C {@code tracestate} of the calling thread's current span, or null if it has none} */
+    default @Nullable String traceState() {
         return null;
     }
 

@@ -9,11 +9,16 @@ import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.TraceStateBuilder;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,25 +26,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exports spans to OpenTelemetry. Without a trace parent, the trace id is a hash of the trace's key.
  *
- * <p>The API accepts a given trace id only from a parent. All spans of a trace are therefore children of one sampled
- * remote parent, which no node exports.
+ * <p>The API accepts a given trace id only from a parent. All spans of a trace are therefore children of one remote
+ * parent, which no node exports. That parent is sampled if the sampler would sample a root span with its trace id.
  */
 final class OpenTelemetryTracer implements Tracer {
     private static final Pattern TRACE_PARENT = Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})");
 
     private final io.opentelemetry.api.trace.Tracer tracer;
+    private final RootSampler sampler;
 
     OpenTelemetryTracer(OpenTelemetry library) {
         this.tracer = library.getTracer(OpenTelemetryBinding.SCOPE);
+        this.sampler = new RootSampler(library);
     }
 
     @Override
     public Span start(String trace, String name, Map<String, String> attributes) {
-        String id = UUID.nameUUIDFromBytes(trace.getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .replace("-", "");
-        SpanContext parent = SpanContext.createFromRemoteParent(
-                id, id.substring(16), TraceFlags.getSampled(), TraceState.getDefault());
+        String id = traceId(trace);
+        TraceFlags flags = sampler.samples(id, name) ? TraceFlags.getSampled() : TraceFlags.getDefault();
+        SpanContext parent = SpanContext.createFromRemoteParent(id, id.substring(16), flags, TraceState.getDefault());
         SpanBuilder builder =
                 tracer.spanBuilder(name).setParent(Context.root().with(io.opentelemetry.api.trace.Span.wrap(parent)));
         attributes.forEach(builder::setAttribute);
@@ -51,14 +56,34 @@ final class OpenTelemetryTracer implements Tracer {
         return new Started(builder.startSpan());
     }
 
+    /** Ratio samplers read the lower half of an id as a random number, so none of its bits may be fixed. */
+    private static String traceId(String key) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash, 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+
     @Override
     public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
+        return start(parent, null, trace, name, attributes);
+    }
+
+    @Override
+    public Span start(
+            @Nullable String parent,
+            @Nullable String state,
+            String trace,
+            String name,
+            Map<String, String> attributes) {
         Matcher parts = TRACE_PARENT.matcher(parent == null ? "" : parent);
         if (!parts.matches()) {
             return start(trace, name, attributes);
         }
         SpanContext remote = SpanContext.createFromRemoteParent(
-                parts.group(1), parts.group(2), TraceFlags.fromHex(parts.group(3), 0), TraceState.getDefault());
+                parts.group(1), parts.group(2), TraceFlags.fromHex(parts.group(3), 0), parse(state));
         SpanBuilder builder =
                 tracer.spanBuilder(name).setParent(Context.root().with(io.opentelemetry.api.trace.Span.wrap(remote)));
         attributes.forEach(builder::setAttribute);
@@ -75,6 +100,29 @@ final class OpenTelemetryTracer implements Tracer {
     @Override
     public @Nullable String traceParent() {
         return format(io.opentelemetry.api.trace.Span.current().getSpanContext());
+    }
+
+    @Override
+    public @Nullable String traceState() {
+        StringJoiner members = new StringJoiner(",");
+        io.opentelemetry.api.trace.Span.current()
+                .getSpanContext()
+                .getTraceState()
+                .forEach((key, value) -> members.add(key + "=" + value));
+        return members.length() == 0 ? null : members.toString();
+    }
+
+    /** The builder puts each member first, and ignores an invalid one. */
+    private static TraceState parse(@Nullable String state) {
+        TraceStateBuilder builder = TraceState.builder();
+        for (String member :
+                List.of((state == null ? "" : state).split(",", -1)).reversed()) {
+            String[] pair = member.strip().split("=", 2);
+            if (pair.length == 2) {
+                builder.put(pair[0], pair[1]);
+            }
+        }
+        return builder.build();
     }
 
     private static @Nullable String format(SpanContext context) {

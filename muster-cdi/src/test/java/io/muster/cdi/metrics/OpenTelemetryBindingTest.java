@@ -8,6 +8,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.service.internal.CallContexts;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
 import io.opentelemetry.api.OpenTelemetry;
@@ -26,15 +27,20 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.samplers.Sampler;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OpenTelemetryBindingTest {
     @Replicated
@@ -169,6 +175,54 @@ class OpenTelemetryBindingTest {
             assertEquals(SpanContext.getInvalid(), write.getParentSpanContext());
             assertEquals(write.getSpanId(), spans.get("muster.commit").getParentSpanId());
             assertEquals(write.getSpanId(), spans.get("muster.apply").getParentSpanId());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRatioSamplerKeepsItsShareOfWholeTraces(boolean parentBased) {
+        InMemorySpanExporter spans = InMemorySpanExporter.create();
+        Sampler ratio = Sampler.traceIdRatioBased(0.25);
+        Tracer tracer = new OpenTelemetryTracer(OpenTelemetrySdk.builder()
+                .setTracerProvider(SdkTracerProvider.builder()
+                        .setSampler(parentBased ? Sampler.parentBased(ratio) : ratio)
+                        .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                        .build())
+                .build());
+        for (int i = 0; i < 1000; i++) {
+            tracer.start("job/" + i, "start", Map.of()).end(null);
+            tracer.start("job/" + i, "run", Map.of()).end(null);
+        }
+
+        Map<String, Long> traces = spans.getFinishedSpanItems().stream()
+                .collect(Collectors.groupingBy(SpanData::getTraceId, Collectors.counting()));
+        assertEquals(250, traces.size(), 50);
+        assertEquals(Set.of(2L), Set.copyOf(traces.values()));
+    }
+
+    @Test
+    void theTraceStateOfACallerReachesStoredWorkAndTheSpansOfItsWrites() {
+        try (Container application = Container.of(Tally.class, Library.class)) {
+            Library library = application.get(Library.class);
+            Tracer tracer = application.get(Cluster.class).telemetry().tracer();
+            TraceState state =
+                    TraceState.builder().put("vendor", "a:b").put("ot", "th:c").build();
+            SpanContext caller =
+                    SpanContext.createFromRemoteParent("1".repeat(32), "2".repeat(16), TraceFlags.getSampled(), state);
+            Map<String, String> stored = new HashMap<>();
+            Context.root()
+                    .with(Span.wrap(caller))
+                    .wrap(() -> {
+                        stored.putAll(new CallContexts().capture(tracer));
+                        assertEquals(1, application.get(Tally.class).add());
+                    })
+                    .run();
+            CallContexts.startSpan(tracer, stored, "job/1", "step", Map.of()).end(null);
+
+            await(() -> library.spans().size() == 4);
+            library.spans()
+                    .forEach((name, span) ->
+                            assertEquals(state, span.getSpanContext().getTraceState(), name));
         }
     }
 }

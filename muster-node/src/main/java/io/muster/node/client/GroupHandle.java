@@ -179,7 +179,7 @@ public final class GroupHandle implements Group {
     private Submitted write(byte[] command, WriteOptions options, Entry entry) {
         Name named = name(options.commandId());
         Tracer.Span span = metrics.telemetry().startCall(name, named.id);
-        String traceParent = span == null ? null : span.traceParent();
+        String traceParent = span == null ? null : metrics.telemetry().announcement(span);
         Submitted call = send(command, options, entry, named, traceParent);
         if (span != null) {
             var unused = call.future.whenComplete(

@@ -170,6 +170,13 @@ public final class NodeTelemetry implements Telemetry {
                 : null;
     }
 
+    /** Returns the text that announces the span of a caller's write, or null. Call it on the caller's thread. */
+    public @Nullable String announcement(Tracer.Span span) {
+        String parent = span.traceParent();
+        String state = parent == null ? null : tracer.traceState();
+        return state == null || state.length() > WriteParents.STATE_BYTES_MAX ? parent : parent + '\n' + state;
+    }
+
     /** Sampling depends only on the command id, so a node that has missed the announcement traces the same writes. */
     private boolean isSampled(CommandId id) {
         return Math.floorMod(id.session() + id.sequence(), sampleEvery) == 0;
@@ -193,9 +200,11 @@ public final class NodeTelemetry implements Telemetry {
             Map<String, String> attributes = attributes(group, id);
             attributes.put("muster.index", Long.toString(entry.index()));
             String trace = "write/" + id;
-            return parent == null
-                    ? tracer.start(trace, name, attributes)
-                    : tracer.start(parent, trace, name, attributes);
+            if (parent == null) {
+                return tracer.start(trace, name, attributes);
+            }
+            String[] parts = parent.split("\n", 2);
+            return tracer.start(parts[0], parts.length > 1 ? parts[1] : null, trace, name, attributes);
         } catch (MalformedEnvelopeException e) {
             // Applying the entry reports this.
             return null;
@@ -226,6 +235,22 @@ public final class NodeTelemetry implements Telemetry {
         @Override
         public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
             return new GuardedSpan(guarded(() -> spans.start(parent, trace, name, attributes), Span.NONE));
+        }
+
+        @Override
+        public Span start(
+                @Nullable String parent,
+                @Nullable String state,
+                String trace,
+                String name,
+                Map<String, String> attributes) {
+            return new GuardedSpan(guarded(() -> spans.start(parent, state, trace, name, attributes), Span.NONE));
+        }
+
+        @Override
+        public @Nullable String traceState() {
+            return guarded(() -> Optional.ofNullable(spans.traceState()), Optional.<String>empty())
+                    .orElse(null);
         }
 
         @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  8  session
  *  8  sequence
- *     traceparent, UTF-8, to the end
+ *     traceparent, then a line feed and the tracestate if there is one; UTF-8, to the end
  * </pre>
  */
 public final class WriteParents {
@@ -23,9 +23,10 @@ public final class WriteParents {
     public static final String TOPIC = "muster.trace";
 
     static final int KEPT = 16_384;
+    static final int STATE_BYTES_MAX = 512;
 
     private static final int ID_BYTES = 16;
-    private static final int PARENT_BYTES_MAX = 256;
+    private static final int PARENT_BYTES_MAX = 256 + STATE_BYTES_MAX;
 
     private final Map<CommandId, String> parents = new ConcurrentHashMap<>();
     private final ArrayDeque<CommandId> oldestFirst = new ArrayDeque<>();

@@ -22,6 +22,9 @@ public final class CallContexts {
     /** The name of the trace parent among the values. */
     public static final String TRACE_PARENT = "traceparent";
 
+    /** The name of the trace state among the values. */
+    public static final String TRACE_STATE = "tracestate";
+
     private static final int CHARACTERS_MAX = 2048;
 
     private final List<ContextCarrier> carriers = new CopyOnWriteArrayList<>();
@@ -82,8 +85,18 @@ public final class CallContexts {
         String parent = tracer.traceParent();
         if (parent != null) {
             values.put(TRACE_PARENT, parent);
+            String state = tracer.traceState();
+            if (state != null && state.length() <= CHARACTERS_MAX) {
+                values.put(TRACE_STATE, state);
+            }
         }
         return values;
+    }
+
+    /** Starts a span under the caller whose values these are, or else in the trace of a key. */
+    public static Tracer.Span startSpan(
+            Tracer tracer, Map<String, String> values, String trace, String name, Map<String, String> attributes) {
+        return tracer.start(values.get(TRACE_PARENT), values.get(TRACE_STATE), trace, name, attributes);
     }
 
     /** Sets the test of whether the calling thread has an active JTA transaction. */

@@ -76,7 +76,7 @@ final class Turn {
     /** Runs user code as this turn, and throws what it throws. */
     <R> R run(Callable<R> code) throws Exception {
         Map<String, String> context = call == null ? Map.of() : call.values();
-        Tracer.Span span = span(context.get(CallContexts.TRACE_PARENT));
+        Tracer.Span span = span(context);
         Runnable deactivate = span.activate();
         String error = null;
         CURRENT.set(this);
@@ -132,7 +132,8 @@ final class Turn {
     }
 
     /** Only a call from a traced caller gets a span. */
-    private Tracer.Span span(@Nullable String parent) {
+    private Tracer.Span span(Map<String, String> context) {
+        String parent = context.get(CallContexts.TRACE_PARENT);
         if (parent == null || call == null) {
             return Tracer.Span.NONE;
         }
@@ -143,11 +144,8 @@ final class Turn {
                 address().id(),
                 "muster.entity.method",
                 call.method());
-        return worker.leader()
-                .node()
-                .telemetry()
-                .tracer()
-                .start(parent, "entity/" + parent, "muster.entity", attributes);
+        return CallContexts.startSpan(
+                worker.leader().node().telemetry().tracer(), context, "entity/" + parent, "muster.entity", attributes);
     }
 
     <R> Ending<R> attempt(Callable<R> code) {

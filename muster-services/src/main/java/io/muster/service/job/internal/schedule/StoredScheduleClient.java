@@ -135,6 +135,7 @@ public final class StoredScheduleClient implements StoredSchedules {
         // The occurrences do not belong to the trace of this call.
         SortedMap<String, String> context = new TreeMap<>(start.context());
         context.remove(CallContexts.TRACE_PARENT);
+        context.remove(CallContexts.TRACE_STATE);
         StoredStart target = new StoredStart(
                 start.type(),
                 start.version(),

@@ -7,7 +7,6 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
@@ -173,7 +172,7 @@ final class JournalStarter {
                 command(key, start, level2 ? launch(start, launch.signal()) : null),
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
-        engine.telemetry().linkStart(key, runId, level2 ? launch.context().get(CallContexts.TRACE_PARENT) : null);
+        engine.telemetry().linkStart(key, runId, level2 ? launch.context() : Map.of());
         return new WorkflowEngine.Launched(runId.toString(), reply.created() || absent);
     }
 

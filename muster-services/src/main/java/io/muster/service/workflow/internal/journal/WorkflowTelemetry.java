@@ -84,26 +84,25 @@ final class WorkflowTelemetry {
     }
 
     /** Marks the start in the trace of the execution, which is the caller's if that has one. */
-    void linkStart(RunKey key, UUID runId, @Nullable String parent) {
-        span(key, runId, parent, "muster.workflow.start").end(null);
+    void linkStart(RunKey key, UUID runId, Map<String, String> context) {
+        span(key, runId, context, "muster.workflow.start").end(null);
     }
 
     Tracer.Span replay(RunKey key, Execution run) {
-        return span(key, run.origin().runId(), parentOf(run), "muster.workflow.run");
+        return span(key, run.origin().runId(), contextOf(run), "muster.workflow.run");
     }
 
-    private static @Nullable String parentOf(Execution run) {
-        return run.extras().given().context().get(CallContexts.TRACE_PARENT);
+    private static Map<String, String> contextOf(Execution run) {
+        return run.extras().given().context();
     }
 
-    private Tracer.Span span(RunKey key, UUID runId, @Nullable String parent, String name) {
-        return telemetry
-                .tracer()
-                .start(
-                        parent,
-                        trace(key, runId),
-                        name,
-                        Map.of("muster.workflow.type", key.type(), "muster.workflow.key", key.key()));
+    private Tracer.Span span(RunKey key, UUID runId, Map<String, String> context, String name) {
+        return CallContexts.startSpan(
+                telemetry.tracer(),
+                context,
+                trace(key, runId),
+                name,
+                Map.of("muster.workflow.type", key.type(), "muster.workflow.key", key.key()));
     }
 
     Tracer.Span activity(RunKey key, Execution run, ActivityType type, Attempt attempt) {
@@ -111,6 +110,7 @@ final class WorkflowTelemetry {
                 "muster.activity.name", type.name(),
                 "muster.activity.key", attempt.key(),
                 "muster.activity.attempt", Integer.toString(attempt.attempt()));
-        return telemetry.tracer().start(parentOf(run), trace(key, run.origin().runId()), "muster.activity", attributes);
+        return CallContexts.startSpan(
+                telemetry.tracer(), contextOf(run), trace(key, run.origin().runId()), "muster.activity", attributes);
     }
 }
