@@ -228,7 +228,8 @@ class StoredAsJsonPropertyTest {
 
         assertArrayEquals(codec.encode(journey("a", "b")), bytes);
         assertEquals(
-                "{\"metres\":12345678,\"parts\":[{\"byDay\":{},\"kind\":\"StoredAsJsonPropertyTest$Leg\",\"stops\":[\"a\",\"b\"]}]}",
+                "{\"metres\":12345678,\"parts\":[{\"byDay\":{},"
+                        + "\"kind\":\"StoredAsJsonPropertyTest$Leg\",\"stops\":[\"a\",\"b\"]}]}",
                 UntypedJson.of(bytes, Set.of()));
     }
 }

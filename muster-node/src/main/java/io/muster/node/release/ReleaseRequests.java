@@ -2,8 +2,7 @@ package io.muster.node.release;
 
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
-import io.muster.raft.EntryId;
-import io.muster.raft.Payload;
+import io.muster.node.state.SnapshotMarks;
 import io.muster.raft.SnapshotMark;
 import java.time.Duration;
 import java.util.Map;
@@ -65,10 +64,7 @@ final class ReleaseRequests {
     }
 
     static @Nullable SnapshotMark mark(byte[] answer) {
-        Unpacker in = new Unpacker(answer);
-        return answer.length == 0
-                ? null
-                : new SnapshotMark(new EntryId(in.integer(), in.integer()), Payload.wrap(in.binary()));
+        return SnapshotMarks.decode(answer);
     }
 
     CompletableFuture<byte[]> answer(byte[] request) {
@@ -94,13 +90,6 @@ final class ReleaseRequests {
     }
 
     private static byte[] newest(ReleasedGroup group) {
-        SnapshotMark mark = group.newestSnapshot();
-        Packer out = new Packer();
-        if (mark != null) {
-            out.integer(mark.last().index());
-            out.integer(mark.last().term());
-            out.binary(mark.members().toArray());
-        }
-        return out.toByteArray();
+        return SnapshotMarks.encode(group.newestSnapshot());
     }
 }

@@ -9,9 +9,9 @@ import io.muster.node.state.ApplyGate;
 import io.muster.node.state.Capture;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
+import io.muster.node.state.SnapshotMarks;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
-import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -135,21 +135,11 @@ final class VoidRequests {
     }
 
     private static byte[] header(GuardedGroup group) {
-        SnapshotMark mark = group.newestSnapshot();
-        Packer out = new Packer();
-        if (mark != null) {
-            out.integer(mark.last().index());
-            out.integer(mark.last().term());
-            out.binary(mark.members().toArray());
-        }
-        return out.toByteArray();
+        return SnapshotMarks.encode(group.newestSnapshot());
     }
 
     /** Returns the header in the answer to {@link Step#SNAPSHOT}, or null if it has none. */
     static @Nullable SnapshotMark mark(byte[] answer) {
-        Unpacker in = new Unpacker(answer);
-        return answer.length == 0
-                ? null
-                : new SnapshotMark(new EntryId(in.integer(), in.integer()), Payload.wrap(in.binary()));
+        return SnapshotMarks.decode(answer);
     }
 }

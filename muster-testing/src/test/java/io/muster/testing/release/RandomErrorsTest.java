@@ -9,15 +9,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,24 +29,11 @@ class RandomErrorsTest {
         Long only = Long.getLong("muster.sim.seed");
         long first = only != null ? only : 1;
         long seeds = only != null ? 1 : Long.getLong("muster.errors.seeds", DEEP ? 1_000 : 8);
-        Map<String, Integer> counts = new ConcurrentSkipListMap<>();
-        SortedMap<Long, Throwable> failures = new ConcurrentSkipListMap<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-            LongStream.range(first, first + seeds)
-                    .forEach(seed -> threads.execute(() -> {
-                        try (Run run = new Run(seed, counts)) {
-                            run.run();
-                        } catch (Throwable e) {
-                            failures.put(seed, e);
-                        }
-                    }));
-        }
-        if (!failures.isEmpty()) {
-            throw new AssertionError(
-                    "the seeds " + failures.keySet() + " failed; repeat one with -Dmuster.sim.seed",
-                    failures.firstEntry().getValue());
-        }
-        System.out.println(seeds + " seeds: " + counts);
+        Map<String, Integer> counts = Seeds.run(first, seeds, (seed, reached) -> {
+            try (Run run = new Run(seed, reached)) {
+                run.run();
+            }
+        });
         if (seeds >= 200) {
             List<String> expected = List.of("voided", "applied elsewhere", "waited for an operator", "lost disk");
             assertTrue(counts.keySet().containsAll(expected), counts::toString);
