@@ -61,6 +61,7 @@ class SensitiveDataTest extends JournalFixture {
     }
 
     static final class Logins {
+        @SuppressWarnings("DoNotCallSuggester") // the engine calls it
         void call(@Sensitive String token) {
             throw new IllegalStateException("no login with " + token, new IllegalArgumentException("401 for " + token));
         }
