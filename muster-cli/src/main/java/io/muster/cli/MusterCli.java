@@ -73,6 +73,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new StoredScheduleVerbs(cli))
                 .addSubcommand(new EntityVerbs(cli))
                 .addSubcommand(new OutboxVerbs(cli))
+                .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         line.getCommandSpec()
                 .version("muster "

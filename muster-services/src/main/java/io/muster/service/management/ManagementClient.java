@@ -429,6 +429,11 @@ public final class ManagementClient implements AutoCloseable {
         return endpoints.list(StoredMessage.class, "dead-letters", "after", after, "limit", 1000);
     }
 
+    /** {@return the calls that show where the database is ahead of a restored cluster} */
+    public SqlOperations sqlOperations() {
+        return new SqlOperations(endpoints);
+    }
+
     /** {@return the calls that resolve the dead letters of the outbox} */
     public OutboxOperations outboxOperations() {
         return new OutboxOperations(endpoints);

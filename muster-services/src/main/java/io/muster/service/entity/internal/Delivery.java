@@ -17,6 +17,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.sharding.internal.ShardLeader;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
@@ -196,7 +197,8 @@ final class Delivery implements Activation.Job {
                 SqlOperation.digest(message.call().arguments(), leader.read(inboxes -> inboxes.state(to))),
                 0,
                 leader.recovery(),
-                leader.level() < 2 ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED);
+                leader.level() < 2 ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED,
+                leader.level() < 4 ? null : new StepOwner(StepOwner.ENTITY, to.type(), to.id(), ""));
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {

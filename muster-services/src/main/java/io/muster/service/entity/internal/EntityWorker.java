@@ -185,10 +185,12 @@ final class EntityWorker implements PartWorker {
             }
         });
         int prefix = Delivery.SQL_PREFIX.length();
-        sql.sweep(
-                leader.shard().name(),
-                Delivery.SQL_PREFIX,
-                key -> leader.read(inboxes -> inboxes.message(key.substring(prefix)) != null));
+        if (sql.compare(leader.rewind())) {
+            sql.sweep(
+                    leader.shard().name(),
+                    Delivery.SQL_PREFIX,
+                    key -> leader.read(inboxes -> inboxes.message(key.substring(prefix)) != null));
+        }
     }
 
     /** Returns the entity in memory, or null if this node has no room for it. Needs the lock. */

@@ -50,6 +50,10 @@ final class EffectTables {
         return Statements.execute(connection, sql, values);
     }
 
+    boolean exist() throws SQLException {
+        return dialect.hasTable(connection, "muster_effect") && dialect.hasTable(connection, "muster_fence");
+    }
+
     void create(Database database) throws SQLException {
         database.requireTable(connection, "muster_fence");
         database.requireTable(connection, "muster_effect");

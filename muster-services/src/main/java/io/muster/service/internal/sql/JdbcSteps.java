@@ -4,12 +4,14 @@ import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
@@ -21,10 +23,12 @@ public final class JdbcSteps implements SqlSteps {
     private static final Duration SWEEP_EVERY = Duration.ofHours(1);
     private static final Duration WARN_EVERY = Duration.ofSeconds(30);
     private static final Duration INDEX_WARN_EVERY = Duration.ofDays(1);
+    private static final Duration COMPARISON_WAIT = Duration.ofSeconds(2);
 
     private final Map<String, Long> fences = new ConcurrentHashMap<>();
     private final Map<String, Long> dueAt = new ConcurrentHashMap<>();
     private final Repetitions repetitions = new Repetitions();
+    private final Comparisons comparisons;
     private final String cluster;
     private volatile @Nullable Host host;
     private final Database database;
@@ -40,6 +44,7 @@ public final class JdbcSteps implements SqlSteps {
     public JdbcSteps(String cluster, Database database) {
         this.cluster = cluster;
         this.database = database;
+        this.comparisons = new Comparisons(cluster);
     }
 
     /** Sets the threads and clocks. */
@@ -58,6 +63,8 @@ public final class JdbcSteps implements SqlSteps {
         Result result;
         if (source == null) {
             result = new Stalled("there is no database: set muster.sql.data-source, or call Services.useDataSource");
+        } else if (awaitComparison(step.rewind(), source) instanceof Stalled stalled) {
+            result = stalled;
         } else if (step.transactional() && database.hasTransactions()) {
             result = inContainer(source, step, work, attempt);
         } else {
@@ -79,6 +86,24 @@ public final class JdbcSteps implements SqlSteps {
                     Level.WARNING, "MUSTER-0865 SQL steps are stalled and will be repeated: {0}", stalled.reason());
         }
         return result;
+    }
+
+    @Override
+    public boolean compare(Rewind rewind) {
+        DataSource source = database.source();
+        return rewind.recovery() == 0
+                || (source != null && comparisons.of(rewind, source, host()).getNow(null) instanceof Committed);
+    }
+
+    /** Until the list is complete, a step cannot know whether it repeats the SQL of a lost execution. */
+    private Result awaitComparison(@Nullable Rewind rewind, DataSource source) {
+        if (rewind == null || rewind.recovery() == 0) {
+            return new Committed(Bytes.EMPTY);
+        }
+        CompletableFuture<Result> comparison = comparisons.of(rewind, source, host());
+        return Waits.doneUninterruptibly(host(), comparison, COMPARISON_WAIT)
+                ? Waits.result(comparison)
+                : new Stalled("muster_effect is being compared with the recovered cluster");
     }
 
     private Result inContainer(DataSource source, Step step, Work work, SqlAttempt attempt) {
@@ -150,6 +175,13 @@ public final class JdbcSteps implements SqlSteps {
         SqlOperation operation = step.operation();
         if (earlier != null) {
             return operation == null ? new Committed(earlier.result()) : operation.outcomeIn(earlier, key);
+        }
+        Rewind rewind = step.rewind();
+        if (rewind != null && rewind.recovery() != 0 && operation != null && operation.owner() != null) {
+            Foreign refusal = new AheadRows(tables.connection(), cluster).refusal(operation.owner());
+            if (refusal != null) {
+                return refusal;
+            }
         }
         // Only now is it certain that the database is reachable, and that no earlier run has committed.
         SQLException exhausted = repetitions.exhausted(step.key());

@@ -17,12 +17,27 @@ import org.jspecify.annotations.Nullable;
  * @param code the fingerprint of the calling workflow, or 0
  * @param recovery the {@linkplain io.muster.ApplyContext#recovery number of the shard's latest recovery}
  * @param mode how the operation is recorded and compared
+ * @param owner the owner, which is recorded after the header; null while a member may be unable to read it
  */
-public record SqlOperation(long method, long input, long code, long recovery, Mode mode) {
-    /** No MessagePack value begins with this byte, so it tells a header from an outcome of command level 1. */
+public record SqlOperation(
+        long method,
+        long input,
+        long code,
+        long recovery,
+        Mode mode,
+        @Nullable StepOwner owner) {
+    /**
+     * No MessagePack value begins with this byte, so it tells a header from an outcome of command level 1. After the
+     * header, it tells an owner from an outcome.
+     */
     private static final byte MARKER = (byte) 0xc1;
 
     private static final int HEADER_BYTES = 1 + 4 * Long.BYTES;
+
+    /** Creates an operation that records no owner. */
+    SqlOperation(long method, long input, long code, long recovery, Mode mode) {
+        this(method, input, code, recovery, mode, null);
+    }
 
     /** How an operation is recorded and compared. */
     public enum Mode {
@@ -58,26 +73,49 @@ public record SqlOperation(long method, long input, long code, long recovery, Mo
         if (mode == Mode.UNRECORDED) {
             return outcome;
         }
-        return Bytes.of(ByteBuffer.allocate(HEADER_BYTES + outcome.size())
+        byte[] named = owner == null ? new byte[0] : owner.encoded();
+        ByteBuffer row = ByteBuffer.allocate(HEADER_BYTES + (owner == null ? 0 : 1 + named.length) + outcome.size())
                 .put(MARKER)
                 .putLong(method)
                 .putLong(input)
                 .putLong(code)
-                .putLong(recovery)
-                .put(outcome.array())
-                .array());
+                .putLong(recovery);
+        if (owner != null) {
+            row.put(MARKER).put(named);
+        }
+        return Bytes.of(row.put(outcome.array()).array());
+    }
+
+    private static boolean hasHeader(byte[] row) {
+        return row.length >= HEADER_BYTES && row[0] == MARKER;
+    }
+
+    /** Returns the owner that the beginning of a row records, or null. */
+    static @Nullable StepOwner ownerIn(byte[] row) {
+        boolean named = hasHeader(row) && row.length > HEADER_BYTES && row[HEADER_BYTES] == MARKER;
+        return named ? StepOwner.decode(row, HEADER_BYTES + 1) : null;
+    }
+
+    /** Returns whether a row was written before a recovery. It needs only the beginning of the row. */
+    static boolean precedes(EffectTables.Effect row, long recovery) {
+        byte[] bytes = row.result().array();
+        return hasHeader(bytes)
+                ? ByteBuffer.wrap(bytes).getLong(HEADER_BYTES - Long.BYTES) < recovery
+                : row.created() < recovery * 1000;
     }
 
     /** Returns the outcome in an existing row if this operation has written it, and otherwise says why it has not. */
     SqlSteps.Result outcomeIn(EffectTables.Effect row, String key) {
         byte[] bytes = row.result().array();
-        boolean header = bytes.length >= HEADER_BYTES && bytes[0] == MARKER;
+        boolean header = hasHeader(bytes);
         String writer = header
                 ? otherWriter(ByteBuffer.wrap(bytes, 1, HEADER_BYTES - 1))
                 : row.created() < recovery * 1000 ? "an older release, which did not record the operation" : null;
         if (writer == null) {
+            StepOwner named = ownerIn(bytes);
+            int start = HEADER_BYTES + (named == null ? 0 : 1 + named.encoded().length);
             return new SqlSteps.Committed(
-                    header ? Bytes.of(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length)) : row.result());
+                    header ? Bytes.of(Arrays.copyOfRange(bytes, start, bytes.length)) : row.result());
         }
         return new SqlSteps.Foreign("MUSTER-0870 the row '" + key + "' of muster_effect was committed by " + writer
                 + (recovery == 0 ? "" : ", probably before the cluster was recovered")

@@ -32,6 +32,7 @@ record ServiceRoutes(Services services) {
                         topicRoutes(),
                         deadLetters(),
                         new OutboxRoutes(() -> with(Service.OUTBOX)).routes(),
+                        new SqlRoutes(services).routes(),
                         entityStates())
                 .flatMap(List::stream)
                 .toList();

@@ -6,6 +6,7 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.sql.SqlSteps;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Function;
@@ -159,6 +160,12 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     /** Returns the {@linkplain ApplyContext#recovery number of the shard's latest recovery}. */
     public long recovery() {
         return ApplyContext.recoveryOf(tenure.term());
+    }
+
+    /** Returns the shard's latest recovery, for comparing the database with it. */
+    public SqlSteps.Rewind rewind() {
+        long since = recovery() == 0 ? 0 : tenure.shards().local(shard(), ShardState::rewoundTo);
+        return new SqlSteps.Rewind(shard().name(), token(), recovery(), since);
     }
 
     /** Runs a query on the state, which includes every write of this leader that has returned. */

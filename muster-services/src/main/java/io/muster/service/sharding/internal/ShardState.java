@@ -35,6 +35,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter maxBytes;
     private final Counter keyWindow;
     private final Counter recovery;
+    private final Counter lastTime;
+    private final Counter rewoundTo;
     private final Table<String, Attempts> attempts;
     private final Outbox outbox;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
@@ -58,6 +60,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.maxBytes = own.counter("max-bytes");
         this.keyWindow = own.counter("key-window");
         this.recovery = own.counter("recovery");
+        this.lastTime = own.counter("last-time");
+        this.rewoundTo = own.counter("rewound-to");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
@@ -126,6 +130,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 };
         // Again, because this entry may be the upgrade.
         noticeRecovery(entry);
+        if (currentLevel() >= 4) {
+            lastTime.set(now);
+        }
         for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
         }
@@ -136,8 +143,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private void noticeRecovery(ApplyContext entry) {
         if (currentLevel() >= 2 && entry.recovery() > recovery.value()) {
             recovery.set(entry.recovery());
+            rewoundTo.set(lastTime.value());
             parts.values().forEach(part -> part.recovered(entry));
         }
+    }
+
+    /** Returns the log time of the last entry before the latest recovery, or 0 if it was below command level 4. */
+    long rewoundTo() {
+        return rewoundTo.value();
     }
 
     /** Returns the number above which this shard draws all numbers that other shards see. */

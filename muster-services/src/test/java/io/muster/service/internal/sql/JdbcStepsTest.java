@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.testing.process.Await;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -19,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -29,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -45,6 +49,7 @@ class JdbcStepsTest {
     volatile Duration clockOffset = Duration.ZERO;
     DataSource database;
     JdbcSteps steps;
+    private Host host;
 
     DataSource newDatabase() throws SQLException {
         JdbcDataSource h2 = new JdbcDataSource();
@@ -88,7 +93,7 @@ class JdbcStepsTest {
     JdbcSteps node(DataSource source, Database shared) {
         JdbcSteps made = new JdbcSteps("test", shared);
         shared.use(source);
-        made.start(new Host() {
+        host = new Host() {
             @Override
             public long nanoTime() {
                 return System.nanoTime();
@@ -116,7 +121,8 @@ class JdbcStepsTest {
                     throws InterruptedException, ExecutionException, TimeoutException {
                 return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             }
-        });
+        };
+        made.start(host);
         return made;
     }
 
@@ -303,6 +309,89 @@ class JdbcStepsTest {
         int each = selectionsOfTenant().size();
         assertEquals(
                 List.of(each, each, 0), List.of(rows("tenant.ledger"), rows("ledger"), rows("tenant.muster_effect")));
+    }
+
+    private static SqlSteps.Step stepOf(String key, String run, int slot, long recovery, long since) {
+        StepOwner owner = new StepOwner(StepOwner.EXECUTION, "order", key, run);
+        SqlOperation operation = new SqlOperation(1, 2, 3, recovery, SqlOperation.Mode.CHECKED, owner);
+        SqlSteps.Rewind rewind = new SqlSteps.Rewind("shard", recovery + 1, recovery, since);
+        return new SqlSteps.Step("shard", rewind.token(), "w/" + run + ":" + slot, LONG, operation, false, rewind);
+    }
+
+    /** Repeats a step while the comparison is under way. */
+    private static SqlSteps.Result outcome(JdbcSteps node, SqlSteps.Step step) {
+        AtomicReference<SqlSteps.Result> result = new AtomicReference<>();
+        Await.until("an outcome", LONG, () -> {
+            result.set(node.run(step, JdbcStepsTest::book));
+            return !(result.get() instanceof SqlSteps.Stalled);
+        });
+        return result.get();
+    }
+
+    @Test
+    void afterARecoveryOnlyAnotherRunOfAListedExecutionIsRefusedUntilItIsDismissed() {
+        SqlSteps.Result committed = new SqlSteps.Committed(ONE);
+        String lost = "lost \ud83d\ude00";
+        outcome(steps, stepOf("before", "r1", 0, 0, 0));
+        long backup = System.currentTimeMillis();
+        clockOffset = Duration.ofMinutes(1);
+        outcome(steps, stepOf("open", "r2", 0, 0, 0));
+        outcome(steps, stepOf(lost, "r3", 0, 0, 0));
+        outcome(steps, stepOf("twice", "r4", 0, 0, 0));
+        outcome(steps, stepOf("twice", "r5", 0, 0, 0));
+        outcome(steps, step(1, "unnamed"));
+        long recovery = backup / 1000 + 3600;
+
+        assertEquals(committed, outcome(steps, stepOf("before", "r6", 0, recovery, backup)));
+        assertEquals(committed, outcome(steps, stepOf("open", "r2", 0, recovery, backup)));
+        assertEquals(committed, outcome(steps, stepOf("open", "r2", 1, recovery, backup)));
+        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, stepOf("twice", "r4", 1, recovery, backup)));
+        SqlSteps.Step again = stepOf(lost, "r7", 0, recovery, backup);
+        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, again));
+        assertEquals(8, rows("ledger"));
+
+        AheadList list = new AheadList(database, "test", host);
+        List<AheadList.Entry> entries = new ArrayList<>(list.page("", 3));
+        entries.addAll(list.page(entries.getLast().id(), 3));
+        assertEquals(
+                List.of(lost, "open", "test/unnamed", "twice"),
+                entries.stream().map(entry -> entry.owner().key()).sorted().toList());
+        assertTrue(list.dismiss(again.operation().owner().id()));
+        assertEquals(committed, outcome(node(database), again));
+        assertTrue(list.dismiss(AheadList.ALL));
+        assertEquals(List.of(), list.page("", 3));
+    }
+
+    @Test
+    void aRecoveryThatCannotBeComparedIsAnnounced() {
+        steps.run(step(1, "a"), JdbcStepsTest::book);
+        Database shared = new Database();
+        shared.use(database);
+        JdbcSteps renamed = new JdbcSteps("renamed", shared);
+        renamed.start(host);
+        long recovery = System.currentTimeMillis() / 1000 + 60;
+        List<String> codes = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(Driver.LOG.getName());
+        log.setFilter(line -> !line.getMessage().startsWith("MUSTER-175")
+                || codes.add(line.getMessage().substring(0, 11)));
+        try {
+            Await.until("it ends", LONG, () -> steps.compare(new SqlSteps.Rewind("shard", 2, recovery, 0)));
+            assertEquals(List.of("MUSTER-1754"), codes);
+            Await.until("it ends", LONG, () -> renamed.compare(new SqlSteps.Rewind("shard", 2, recovery, 1)));
+            assertEquals(List.of("MUSTER-1754", "MUSTER-1756"), codes);
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    @Test
+    void theComparisonPassesSeveralPagesOfRowsOfOneMillisecond() throws Exception {
+        steps.run(step(1, "a"), JdbcStepsTest::book);
+        execute(IntStream.rangeClosed(1, 1100)
+                .mapToObj(n -> "('test/e/" + n + "', 'test/shard', 5)")
+                .collect(Collectors.joining(", ", "insert into muster_effect (step, shard, created) values ", "")));
+        Await.until("the list is complete", LONG, () -> steps.compare(new SqlSteps.Rewind("shard", 2, 1, 4)));
+        assertEquals(1100, rows("muster_effect where shard = 'test/ahead'"));
     }
 
     static <T> T proxy(Class<T> type, InvocationHandler handler) {

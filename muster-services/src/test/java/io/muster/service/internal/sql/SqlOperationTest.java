@@ -1,10 +1,13 @@
 package io.muster.service.internal.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.sql.SqlOperation.Mode;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class SqlOperationTest {
@@ -39,5 +42,24 @@ class SqlOperationTest {
         assertEquals(ACCEPTED, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000), "key"));
         assertInstanceOf(
                 SqlSteps.Foreign.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));
+    }
+
+    @Test
+    void aRowNamesItsOwnerAndKeepsItsOutcome() {
+        StepOwner owner = new StepOwner(StepOwner.EXECUTION, "order", "o-1", "run");
+        Bytes row = new SqlOperation(1, 2, 3, 0, Mode.CHECKED, owner).stored(OUTCOME);
+        assertEquals(
+                "c1" + "0000000000000001" + "0000000000000002" + "0000000000000003" + "0000000000000000" + "c1"
+                        + "0009657865637574696f6e" + "00056f72646572" + "00036f2d31" + "000372756e" + "0102",
+                HexFormat.of().formatHex(row.array()));
+        assertEquals(owner, SqlOperation.ownerIn(row.array()));
+        assertEquals(ACCEPTED, WRITER.outcomeIn(new EffectTables.Effect(row, 0), "key"));
+    }
+
+    @Test
+    void onlyARowOfAnEarlierRecoveryIsAhead() {
+        Bytes later = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED).stored(OUTCOME);
+        assertFalse(SqlOperation.precedes(new EffectTables.Effect(later, 0), RECOVERY));
+        assertTrue(SqlOperation.precedes(new EffectTables.Effect(later, 0), RECOVERY + 1));
     }
 }

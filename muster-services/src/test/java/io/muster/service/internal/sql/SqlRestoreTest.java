@@ -14,6 +14,11 @@ import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.json.Json;
+import io.muster.service.management.SqlOperations;
+import io.muster.service.management.internal.ApiRequest;
+import io.muster.service.management.internal.ApiResponse;
+import io.muster.service.management.internal.ManagementApi;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
@@ -23,13 +28,20 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.process.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,6 +190,68 @@ class SqlRestoreTest {
             changed.resume();
             changed.join(LIMIT);
             assertEquals(List.of("ship Bern", "ship Oslo", "ship Rome"), notes());
+        }
+    }
+
+    private static String send(Services services, String method, String path, String query) throws IOException {
+        Map<String, String> headers = Map.of("Muster-Request", "1");
+        ApiResponse response = new ManagementApi(services, key -> Optional.empty())
+                .handle(new ApiRequest(
+                        method,
+                        path,
+                        query,
+                        headers::get,
+                        InputStream.nullInputStream(),
+                        "ada",
+                        "muster-admin"::equals));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        response.body().writeTo(out);
+        assertEquals(200, response.status(), () -> out.toString(StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private static WorkflowHandle<Void> order(Services services, String key) {
+        WorkflowHandle<Void> run = services.workflows().start(Shipping.class, key, "");
+        ship(services, key, key);
+        return run;
+    }
+
+    @Test
+    void aLostExecutionIsListedAndDoesNotRepeatItsSqlUntilAnOperatorAgrees() throws Exception {
+        try (Services old = start("old")) {
+            order(old, "done").join(LIMIT);
+            old.workflows().start(Shipping.class, "open", "");
+            old.backup(backup, LIMIT);
+            order(old, "open").join(LIMIT);
+            order(old, "lost").join(LIMIT);
+            old.entities().of(Stock.class).get("bolts").add(1);
+        }
+        try (Services restored = restore()) {
+            WorkflowHandle<Void> again = order(restored, "lost");
+            Await.until("it is parked", LIMIT, () -> again.describe().state() == WorkflowState.PARKED);
+            order(restored, "open").join(LIMIT);
+            order(restored, "new").join(LIMIT);
+            assertEquals(List.of("add 1", "ship done", "ship lost", "ship new", "ship open"), notes());
+            List<SqlOperations.Ahead> ahead = ((List<?>) Json.parse(send(restored, "GET", "sql/ahead", "")))
+                    .stream()
+                            .map(entry -> Json.as(entry, SqlOperations.Ahead.class))
+                            .sorted(Comparator.comparing(SqlOperations.Ahead::key))
+                            .toList();
+            assertEquals(
+                    List.of(
+                            "entity stock/bolts false",
+                            "execution shipping/lost true",
+                            "execution shipping/open false"),
+                    ahead.stream()
+                            .map(it -> it.kind() + " " + it.type() + "/" + it.key() + " " + it.lost())
+                            .toList());
+            String id = ahead.get(1).id();
+            assertTrue(again.describe().failure().matches(".*MUSTER-1752.*" + id + ".*"), again.describe()::failure);
+
+            send(restored, "POST", "sql/ahead/dismiss", "id=" + id);
+            again.resume();
+            again.join(LIMIT);
+            assertEquals(2, Collections.frequency(notes(), "ship lost"));
         }
     }
 

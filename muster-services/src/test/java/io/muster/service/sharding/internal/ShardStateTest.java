@@ -147,4 +147,16 @@ class ShardStateTest {
         relayAfter(0);
         assertEquals(List.of(10L), received());
     }
+
+    @Test
+    void aRecoveryNotesTheTimeOfTheLastEntryThatItHasKept() {
+        source.apply(new ShardCommand.Upgrade(3), LogEntry.at(5));
+        target.apply(new ShardCommand.Upgrade(4), LogEntry.at(5));
+        for (ShardState shard : List.of(source, target)) {
+            shard.apply(run(0, new Command.Add(1)), LogEntry.at(7));
+            shard.apply(run(0, new Command.Add(2)), LogEntry.recoveredAt(9000));
+            shard.apply(run(0, new Command.Add(3)), LogEntry.recoveredAt(9001));
+        }
+        assertEquals(List.of(0L, LogEntry.at(7).millis()), List.of(source.rewoundTo(), target.rewoundTo()));
+    }
 }

@@ -9,6 +9,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivitySlots;
@@ -252,7 +253,8 @@ final class ActivityRun {
                     SQL_PREFIX + attempt.key(),
                     limit,
                     operation(arguments),
-                    type.transactional());
+                    type.transactional(),
+                    worker.leader().rewind());
             return worker.engine().sql().run(sqlStep, connection -> {
                 Bytes result = inTransaction(arguments, connection);
                 requireFits(result);
@@ -295,7 +297,14 @@ final class ActivityRun {
                 worker.leader().recovery(),
                 worker.leader().level() < 2
                         ? SqlOperation.Mode.UNRECORDED
-                        : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT);
+                        : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT,
+                worker.leader().level() < 4
+                        ? null
+                        : new StepOwner(
+                                StepOwner.EXECUTION,
+                                step.key().type(),
+                                step.key().key(),
+                                step.run().origin().runId().toString()));
     }
 
     /** Runs before the commit, because SQL whose result the log refuses must not take effect. */

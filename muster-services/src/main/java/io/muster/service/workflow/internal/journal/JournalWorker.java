@@ -104,6 +104,12 @@ final class JournalWorker implements PartWorker {
         leader.read(state -> state.tables().running((key, run) -> !awaitsCode(key, run)))
                 .forEach(this::offer);
         var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
+        if (engine.sql().compare(leader.rewind())) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
         AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
             // The rows in question are days old, so one view of the open runs serves the whole sweep.

@@ -1,0 +1,169 @@
+package io.muster.service.internal.sql;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Finds the steps of one shard that have committed beyond its rewound log, and adds their owners to {@link AheadRows}.
+ * A row of {@code muster_fence} has its progress, so that a later leader neither begins again nor restores an entry
+ * that an operator has dismissed.
+ */
+final class Comparison {
+    /** One page, in the order of the sweep's index. The beginning of a result holds its header and its owner. */
+    private static final String ROWS = "select step, substring(result, 1, 4096), created from muster_effect"
+            + " where shard = ? and created >= ? and (created, step) > (?, ?) order by created, step limit 1000";
+
+    private static final long DONE = Long.MAX_VALUE;
+    private static final Duration PAGE_TIME = Duration.ofMinutes(5);
+    private static final int NAMES_MAX = 10;
+
+    private final EffectTables tables;
+    private final Connection connection;
+    private final String cluster;
+    private final SqlSteps.Rewind rewind;
+    private final String shard;
+    private final String progress;
+    private final Set<String> names = new LinkedHashSet<>();
+    private long steps;
+
+    private record Row(String key, EffectTables.Effect effect) {}
+
+    Comparison(EffectTables tables, String cluster, SqlSteps.Rewind rewind) {
+        this.tables = tables;
+        this.connection = tables.connection();
+        this.cluster = cluster;
+        this.rewind = rewind;
+        this.shard = cluster + "/" + rewind.shard();
+        this.progress = shard + "/recovery-" + rewind.recovery();
+    }
+
+    /** Returns {@link SqlSteps.Committed} if the list is complete. */
+    SqlSteps.Result run() throws SQLException {
+        long reached = tables.exist()
+                ? Statements.number(connection, "select token from muster_fence where shard = ?", progress)
+                : DONE;
+        if (reached != DONE) {
+            reportOtherName();
+            // No step of the former cluster may commit after its page has been read.
+            if (!tables.raiseFence(shard, rewind.token(), PAGE_TIME)) {
+                return new SqlSteps.Stalled("a transaction of an earlier leader holds the row of " + shard);
+            }
+            if (rewind.since() == 0) {
+                reportUnknown();
+            } else {
+                list(Math.max(reached, rewind.since() + 1));
+            }
+            advance(DONE);
+        }
+        return new SqlSteps.Committed(Bytes.EMPTY);
+    }
+
+    private void list(long from) throws SQLException {
+        AheadRows ahead = new AheadRows(connection, cluster);
+        try {
+            for (List<Row> page = page(from, ""); !page.isEmpty(); ) {
+                Map<StepOwner, Long> owners = new LinkedHashMap<>();
+                for (Row row : page) {
+                    if (SqlOperation.precedes(row.effect(), rewind.recovery())) {
+                        owners.put(ownerOf(row), row.effect().created());
+                        steps++;
+                    }
+                }
+                for (Map.Entry<StepOwner, Long> owner : owners.entrySet()) {
+                    ahead.add(owner.getKey(), owner.getValue());
+                    if (names.size() < NAMES_MAX) {
+                        names.add(Names.shown(owner.getKey().toString(), 100));
+                    }
+                }
+                Row last = page.getLast();
+                advance(last.effect().created());
+                page = page(last.effect().created(), last.key());
+            }
+        } finally {
+            report();
+        }
+    }
+
+    private static StepOwner ownerOf(Row row) {
+        StepOwner named = SqlOperation.ownerIn(row.effect().result().array());
+        return named != null ? named : new StepOwner(StepOwner.UNNAMED, "", row.key(), "");
+    }
+
+    private List<Row> page(long created, String after) throws SQLException {
+        tables.limitTime(PAGE_TIME);
+        try (PreparedStatement select = Statements.prepare(connection, ROWS, shard, created, created, after);
+                ResultSet rows = select.executeQuery()) {
+            List<Row> page = new ArrayList<>();
+            while (rows.next()) {
+                Bytes head = Bytes.of(Objects.requireNonNullElse(rows.getBytes(2), new byte[0]));
+                page.add(new Row(rows.getString(1), new EffectTables.Effect(head, rows.getLong(3))));
+            }
+            return page;
+        }
+    }
+
+    /** Commits the open transaction, with the time up to which all rows have been read. */
+    private void advance(long time) throws SQLException {
+        String insert = "insert into muster_fence (shard, token) values (?, ?)";
+        if (!Dialect.of(connection).insertIfAbsent(connection, insert, progress, time)) {
+            Statements.execute(
+                    connection,
+                    "update muster_fence set token = ? where shard = ? and token < ?",
+                    time,
+                    progress,
+                    time);
+        }
+        connection.commit();
+    }
+
+    private void report() {
+        if (steps > 0) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-1753 the database is ahead of the recovered cluster: " + steps + " SQL steps of "
+                            + rewind.shard() + " have committed after " + Instant.ofEpochMilli(rewind.since())
+                            + ". Their SQL stays in effect. 'muster sql-ahead' lists all their owners, such as "
+                            + String.join(", ", names));
+        }
+    }
+
+    /** The rows of the former cluster are not found if the backup was restored under another name. */
+    private void reportOtherName() throws SQLException {
+        String own = cluster + "/";
+        String known = "select 1 from muster_fence where substring(shard, 1, ?) = ? limit 1";
+        String other = Statements.text(connection, "select shard from muster_fence where shard like '%/%' limit 1");
+        if (!other.isEmpty() && Statements.number(connection, known, own.length(), own) == 0) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-1756 the database has no SQL step of the recovered cluster '" + cluster + "', but it has"
+                            + " the row '" + other + "' in muster_fence. If the backup is of that cluster, SQL that"
+                            + " has committed since will run again: restore it under its own muster.cluster.name");
+        }
+    }
+
+    private void reportUnknown() throws SQLException {
+        String query = "select 1 from muster_effect where shard = ? and created < ? limit 1";
+        if (Statements.number(connection, query, shard, rewind.recovery() * 1000) == 1) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-1754 the database may be ahead of the recovered cluster, and Muster cannot tell where,"
+                            + " because " + rewind.shard() + " was recovered from a state below command level 4."
+                            + " Check the database before you start a lost execution again");
+        }
+    }
+}
