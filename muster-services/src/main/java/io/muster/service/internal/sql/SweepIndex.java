@@ -19,7 +19,7 @@ final class SweepIndex {
     private static final int LEASE_SECONDS = 3 * STATEMENT_SECONDS;
 
     /** The row of a shard has a slash in its name. The token of this row is the time at which the lease began. */
-    private static final String LEASE = "muster_effect_sweep";
+    private static final String LEASE = "sweep-index";
 
     private static final String TAKE_LEASE = """
             insert into muster_fence (shard, token) values (?, extract(epoch from now()))
