@@ -145,5 +145,11 @@
       <version>${opentelemetry.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- ServiceMutationGateTest runs tests of muster-services that need a database. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
