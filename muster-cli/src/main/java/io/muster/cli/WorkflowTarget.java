@@ -1,14 +1,20 @@
 package io.muster.cli;
 
+import io.muster.service.management.ManagementException;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowSearch;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What a repair applies to: one execution, or all that a filter selects. */
 final class WorkflowTarget extends WorkflowFilter {
+    private static final Pattern REFUSAL = Pattern.compile("^MUSTER-\\d{4} | is a failed child: ");
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "TYPE", description = "The workflow of one execution.")
     @Nullable
     String name;
@@ -20,7 +26,7 @@ final class WorkflowTarget extends WorkflowFilter {
     @Option(names = "--all", description = "Selects every execution, instead of a filter.")
     boolean all;
 
-    @Option(names = "--dry-run", description = "Counts what the filter selects, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows what would be done, and changes nothing.")
     boolean dryRun;
 
     /** Refuses an option that a filter cannot be combined with. */
@@ -55,12 +61,45 @@ final class WorkflowTarget extends WorkflowFilter {
                     }
                 });
         cli.output.either(sum, () -> {
-            sum.examples().forEach(cli.output::line);
+            for (String example : sum.examples()) {
+                cli.output.line(example);
+                if (dryRun && action == WorkflowSearch.Action.RETRY) {
+                    stepsOf(cli, example).forEach(step -> cli.output.line("  " + describe(step)));
+                }
+            }
             cli.output.line(describe(action, sum));
         });
         if (sum.refused() > 0) {
             throw new IllegalStateException(sum.refused() + " of " + sum.matched() + " executions have refused");
         }
+    }
+
+    /** An example is {@code type/key}, where both may have slashes, or a refusal. */
+    private static List<RetryStep> stepsOf(CommonOptions cli, String example) {
+        for (int slash = example.indexOf('/');
+                slash > 0 && !REFUSAL.matcher(example).find();
+                slash = example.indexOf('/', slash + 1)) {
+            try {
+                return cli.client()
+                        .workflowOperations()
+                        .previewRetry(example.substring(0, slash), example.substring(slash + 1));
+            } catch (ManagementException e) {
+                if (e.status() != 404 && e.status() != 409) {
+                    throw e;
+                }
+            }
+        }
+        return List.of();
+    }
+
+    static String describe(RetryStep step) {
+        return "runs again: " + step.name() + ", step " + step.slot() + " of " + step.type() + "/" + step.key()
+                + (step.newKey() ? ", with a new key" : ", with the same key");
+    }
+
+    /** Returns whether this is a dry run for one execution. */
+    boolean previewsOne() {
+        return dryRun && key != null && !all && search().equals(WorkflowSearch.ALL);
     }
 
     private String describe(WorkflowSearch.Action action, WorkflowSearch.Progress sum) {

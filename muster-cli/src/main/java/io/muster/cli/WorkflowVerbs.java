@@ -1,12 +1,14 @@
 package io.muster.cli;
 
 import io.muster.service.management.WorkflowOperations;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,15 +124,36 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
             @Mixin WorkflowTarget target,
             @Option(names = "--from", paramLabel = "SLOT", description = "Runs the steps from this one on again.")
                     @Nullable
-                    Integer slot)
+                    Integer slot,
+            @Option(
+                            names = "--anew",
+                            description = "Gives all steps from --from on new idempotency keys. A step"
+                                    + " whose answer was lost has its effect twice.")
+                    boolean anew)
             throws InterruptedException {
         refuseEarlyFilter();
         if (slot != null) {
             target.requireOne("--from");
+        } else if (anew) {
+            throw new IllegalArgumentException("--anew needs the first step that gets a new key: add --from SLOT");
+        }
+        if (target.previewsOne()) {
+            String type = Objects.requireNonNull(target.name);
+            String one = Objects.requireNonNull(target.key);
+            List<RetryStep> steps = slot == null
+                    ? operations().previewRetry(type, one)
+                    : operations().previewRetry(type, one, slot, anew);
+            cli.output.either(steps, () -> {
+                steps.forEach(step -> cli.output.line(WorkflowTarget.describe(step)));
+                cli.output.line(steps.size() + " recorded steps would run again; nothing changed in this dry run");
+            });
+            return;
         }
         target.apply(cli, WorkflowSearch.Action.RETRY, "the execution continues", (name, key) -> {
             if (slot == null) {
                 operations().retry(name, key);
+            } else if (anew) {
+                operations().retryAnew(name, key, slot);
             } else {
                 operations().retry(name, key, slot);
             }

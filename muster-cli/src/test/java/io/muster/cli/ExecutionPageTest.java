@@ -102,6 +102,7 @@ class ExecutionPageTest {
         browser.awaitText("#executions", "order-1044");
         browser.click("#bulk-actions button", "Retry matching");
         browser.awaitText("#bulk", "applies to 2 executions");
+        browser.awaitText("#bulk pre", "Payments.charge, step 1: same key");
         assertEquals(1, shop.charges.size());
         screenshots(browser, "executions");
         browser.click("#bulk button", "Retry 2");

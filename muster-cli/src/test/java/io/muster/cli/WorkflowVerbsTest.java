@@ -63,8 +63,15 @@ class WorkflowVerbsTest {
                 Optional.empty(), cluster.on("n1").services.workflows().verify(expect(0, "", "export checkout f1")));
 
         expect(0, "2 matched, none changed", "retry --attribute customer=7 --dry-run");
+        expect(0, "of checkout/f2, with the same key", "retry --attribute customer=7 --dry-run");
+        expect(0, "Payments.charge, step 1 of checkout/f1, with the same key", "retry checkout f1 --dry-run");
+        expect(
+                0,
+                "Payments.charge, step 1 of checkout/f1, with a new key",
+                "retry checkout f1 --from 1 --anew --dry-run");
+        expect(MusterCli.USAGE, "--from", "retry checkout f1 --anew");
         expect(0, "2 changed", "retry --attribute customer=7");
-        expect(0, "continues", "retry checkout f1 --from 0");
+        expect(0, "continues", "retry checkout f1 --from 0 --anew");
         List.of("f1", "f2", "f3").forEach(key -> shop.await(key, WorkflowState.COMPLETED));
         expect(0, "(compensation) (replaced)", "show checkout f1");
         expect(0, "restarted", "restart checkout f2");

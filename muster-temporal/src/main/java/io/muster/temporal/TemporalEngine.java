@@ -8,6 +8,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -184,11 +185,18 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     @Override
-    public void retry(String type, String key, int slot) {
+    public void retry(String type, String key, int slot, boolean anew) {
+        var unused = previewRetry(type, key, slot, anew);
+        resume(type, key);
+    }
+
+    /** A resumption keeps all results and keys. */
+    @Override
+    public List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
         if (slot >= 0 || require(type, key).state() != WorkflowState.PARKED) {
             throw Refusals.unsupported("a retry from a step");
         }
-        resume(type, key);
+        return List.of();
     }
 
     private Executions.Found requireClosed(String type, String key, String verb) {
@@ -270,13 +278,23 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public void cancel(String type, String key) {
+        cancel(type, key, true);
+    }
+
+    /** Temporal passes on only the first request, whether an operator or a parent makes it. */
+    @Override
+    public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
+        cancel(info.type(), info.key(), info.state() == WorkflowState.PARKED);
+    }
+
+    private void cancel(String type, String key, boolean again) {
         Executions.Found found = requireOpen(type, key);
         var request = RequestCancelWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
                 .setRequestId(UUID.randomUUID().toString())
                 .build();
-        boolean accepted = found.snapshot().info().cancelRequested()
+        boolean accepted = (again && found.snapshot().info().cancelRequested())
                 ? send(request(found, Stored.CANCEL))
                 : server.write(stub -> stub.requestCancelWorkflowExecution(request))
                         .isPresent();

@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.Outcome;
 import io.muster.service.internal.json.Json;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
@@ -169,6 +170,22 @@ public final class WorkflowOperations {
     /** Continues a failed or parked execution, and runs the steps from a slot on again. */
     public void retry(String type, String key, int slot) {
         endpoints.post("workflows/retry", "type", type, "key", key, "slot", slot);
+    }
+
+    /** Like a retry from a slot, but all steps from there on get new idempotency keys. */
+    public void retryAnew(String type, String key, int slot) {
+        endpoints.post("workflows/retry", "type", type, "key", key, "slot", slot, "anew", true);
+    }
+
+    /** Returns the recorded steps that a retry from the failed step would run again. */
+    public List<RetryStep> previewRetry(String type, String key) {
+        return endpoints.list(RetryStep.class, "workflows/retry-preview", "type", type, "key", key);
+    }
+
+    /** Returns the recorded steps that a retry from a slot would run again, with new keys for all if {@code anew}. */
+    public List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
+        return endpoints.list(
+                RetryStep.class, "workflows/retry-preview", "type", type, "key", key, "slot", slot, "anew", anew);
     }
 
     /** Runs a closed or parked execution again from the top. */

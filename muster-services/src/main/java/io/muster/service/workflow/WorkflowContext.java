@@ -134,8 +134,9 @@ public interface WorkflowContext {
     /**
      * Registers code that runs if the execution fails or is cancelled. Compensations run in reverse order and cannot
      * be cancelled. One that throws parks the execution. Register a compensation right after the step that it undoes: a
-     * {@linkplain WorkflowExecution#retry() retry} runs the last activity or child before this call again, with those
-     * that were started together with it or joined since.
+     * {@linkplain WorkflowExecution#retry() retry} runs the last activity or child before this call again, under a new
+     * key, with those that the code has joined since. Of steps that were started together, it takes those that the code
+     * has joined, or else all.
      *
      * @param undo workflow code, usually one activity call
      */

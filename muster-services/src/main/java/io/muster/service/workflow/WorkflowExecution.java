@@ -83,8 +83,9 @@ public interface WorkflowExecution {
     }
 
     /**
-     * Continues a failed or parked execution from the step that has failed. Earlier steps do not run again, unless a
-     * compensation has undone them. Steps that run again get new idempotency keys.
+     * Continues a failed or parked execution from the step that has failed. Steps that have succeeded keep their
+     * results, and the others keep their idempotency keys. Only a step that a compensation has undone runs again under
+     * a new key. A child continues in the same way.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution cannot be retried; the text says why
      */
@@ -93,13 +94,44 @@ public interface WorkflowExecution {
     }
 
     /**
-     * Like {@link #retry()}, but runs all steps from one on again. It starts earlier if a compensation has undone an
-     * earlier step. Signals that those steps had taken are delivered again, except that of the chosen step.
+     * Like {@link #retry()}, but runs all steps from one on again. Those that have succeeded are new effects with new
+     * keys; the others keep their keys. It starts earlier if a compensation has undone an earlier step. Signals that
+     * those steps had taken are delivered again, except that of the chosen step.
      *
      * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs again
      */
     default void retry(int slot) {
         throw new UnsupportedOperationException("retry");
+    }
+
+    /**
+     * Like {@link #retry(int)}, but all steps from the slot on get new idempotency keys. Use it if a partner repeats a
+     * refusal for a key. A step whose answer was lost has its effect a second time.
+     *
+     * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs anew
+     */
+    default void retryAnew(int slot) {
+        throw new UnsupportedOperationException("retryAnew");
+    }
+
+    /**
+     * {@return the recorded activities and children that {@link #retry()} would run again, at most 10,000} A child that
+     * continues is represented by its own steps. The call changes nothing.
+     *
+     * @throws io.muster.ServiceException if the retry would be refused
+     */
+    default List<RetryStep> previewRetry() {
+        throw new UnsupportedOperationException("previewRetry");
+    }
+
+    /**
+     * {@return the steps that a retry from a slot would run again, as {@link #previewRetry()} does}
+     *
+     * @param slot the slot of the first step that runs again
+     * @param anew true for {@link #retryAnew}, and false for {@link #retry(int)}
+     */
+    default List<RetryStep> previewRetry(int slot, boolean anew) {
+        throw new UnsupportedOperationException("previewRetry");
     }
 
     /**

@@ -36,7 +36,10 @@ public record WorkflowSearch(
     public enum Action {
         /** {@link WorkflowExecution#retry()}, for failed and parked executions. */
         RETRY,
-        /** {@link WorkflowExecution#cancel}, for open executions. */
+        /**
+         * {@link WorkflowExecution#cancel}, for open executions. One that has had a cancellation gets none, unless it
+         * is parked.
+         */
         CANCEL,
         /** {@link WorkflowExecution#terminate}, for open executions. */
         TERMINATE
@@ -56,7 +59,7 @@ public record WorkflowSearch(
      *
      * @param matched the executions in a state that the action applies to
      * @param changed those that have accepted it; 0 in a dry run
-     * @param refused those that have not; a dry run counts only failed children, which a bulk retry leaves out
+     * @param refused those that have not; a dry run counts those that a retry would leave out, such as failed children
      * @param examples the first 100 matches as {@code type/key} in a dry run; otherwise the first 100 refusals
      * @param cursor continues the search; empty at its end
      */

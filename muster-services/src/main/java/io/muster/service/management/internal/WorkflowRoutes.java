@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.ServiceException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowHandle;
@@ -86,6 +87,12 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                         in -> details(in).steps().stream()
                                 .map(new WorkflowViews(in.caller)::step)
                                 .toList()),
+                Route.list(
+                        "workflows/retry-preview",
+                        "type! key! slot anew",
+                        "Lists the recorded steps that a retry would run again.",
+                        RetryStep.class,
+                        this::previewRetry),
                 Route.get(
                         "workflows/published",
                         "type! key!",
@@ -122,7 +129,7 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                         .resume()),
                 Route.change(
                         "workflows/retry",
-                        "type! key! slot",
+                        "type! key! slot anew",
                         "Continues a failed or parked execution from its failed step, or from a slot.",
                         this::retry),
                 Route.change(
@@ -205,8 +212,27 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
         return new WorkflowDetails.Step(entry, 0, false, false, entry.time(), 0, "", "", "", "", "", "", List.of());
     }
 
+    /** An empty value must not count as consent, as it does for other flags. */
+    private static boolean anew(Arguments in) {
+        boolean anew = in.flag("anew") && !in.text("anew").isEmpty();
+        if (anew && in.text("slot").isEmpty()) {
+            throw new IllegalArgumentException(
+                    "anew needs the slot of the first step that gets a new key: add slot (--from)");
+        }
+        return anew;
+    }
+
+    private List<RetryStep> previewRetry(Arguments in) {
+        boolean anew = anew(in);
+        return in.text("slot").isEmpty()
+                ? execution(in).previewRetry()
+                : execution(in).previewRetry(in.number("slot", 0), anew);
+    }
+
     private void retry(Arguments in) {
-        if (in.text("slot").isEmpty()) {
+        if (anew(in)) {
+            execution(in).retryAnew(in.number("slot", 0));
+        } else if (in.text("slot").isEmpty()) {
             execution(in).retry();
         } else {
             execution(in).retry(in.number("slot", 0));

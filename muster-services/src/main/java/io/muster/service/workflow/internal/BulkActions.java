@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** Applies an operator's action to the executions on one page of a search. */
-final class BulkActions {
+public final class BulkActions {
     private static final int EXAMPLES_MAX = 100;
 
     /** These concern one execution. Any other failure would also hit the next one, so it ends the call. */
@@ -31,26 +31,30 @@ final class BulkActions {
                 .filter(info -> applies(action, info.state()))
                 .toList();
         List<String> examples = new ArrayList<>();
-        int children = 0;
+        int refused = 0;
         for (WorkflowInfo info : matched) {
             try {
                 if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
-                    // The retry of its parent starts a new child, so both would do the work.
+                    // The retry of its parent continues it.
                     examples.add(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
-                    children++;
+                    refused++;
                 } else if (dryRun) {
+                    if (action == WorkflowSearch.Action.RETRY) {
+                        var unused = engine.previewRetry(info.type(), info.key(), -1, false);
+                    }
                     examples.add(info.type() + "/" + info.key());
                 } else {
-                    apply(engine, action, info);
+                    apply(engine, action, info, search);
                 }
             } catch (ServiceException e) {
                 if (!REFUSALS.contains(e.reason())) {
                     throw e;
                 }
                 examples.add(String.valueOf(e.getMessage()));
+                refused++;
             }
         }
-        int refused = dryRun ? children : examples.size();
+
         return new WorkflowSearch.Progress(
                 matched.size(),
                 dryRun ? 0 : matched.size() - refused,
@@ -59,12 +63,15 @@ final class BulkActions {
                 page.cursor());
     }
 
-    /** Both engines derive the run id of a child from its key. */
     static boolean isFailedChild(WorkflowInfo info) {
-        return info.state() == WorkflowState.FAILED
-                && UUID.nameUUIDFromBytes(info.key().getBytes(StandardCharsets.UTF_8))
-                        .toString()
-                        .equals(info.runId());
+        return info.state() == WorkflowState.FAILED && isChild(info);
+    }
+
+    /** Returns whether an execution was started as a child. Both engines derive its run id from its key. */
+    public static boolean isChild(WorkflowInfo info) {
+        return UUID.nameUUIDFromBytes(info.key().getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .equals(info.runId());
     }
 
     private static boolean applies(WorkflowSearch.Action action, WorkflowState state) {
@@ -73,10 +80,11 @@ final class BulkActions {
                 : !state.closed();
     }
 
-    private static void apply(WorkflowEngine engine, WorkflowSearch.Action action, WorkflowInfo info) {
+    private static void apply(
+            WorkflowEngine engine, WorkflowSearch.Action action, WorkflowInfo info, WorkflowSearch search) {
         switch (action) {
-            case RETRY -> engine.retry(info.type(), info.key(), -1);
-            case CANCEL -> engine.cancel(info.type(), info.key());
+            case RETRY -> engine.retry(info.type(), info.key(), -1, false);
+            case CANCEL -> engine.cancelOnce(info, search);
             case TERMINATE -> engine.terminate(info.type(), info.key(), "terminated with all that a search had found");
         }
     }

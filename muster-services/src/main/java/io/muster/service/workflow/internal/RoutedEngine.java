@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
@@ -137,8 +138,18 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public void retry(String type, String key, int slot) {
-        of(type, key).retry(type, key, slot);
+    public void retry(String type, String key, int slot, boolean anew) {
+        of(type, key).retry(type, key, slot, anew);
+    }
+
+    @Override
+    public List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
+        return of(type, key).previewRetry(type, key, slot, anew);
+    }
+
+    @Override
+    public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
+        of(info.type(), info.key()).cancelOnce(info, search);
     }
 
     @Override

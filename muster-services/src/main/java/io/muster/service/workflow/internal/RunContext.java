@@ -57,7 +57,7 @@ final class RunContext implements WorkflowContext {
     /** The calls that the code inside {@link #start} has made, or null outside it. */
     private @Nullable List<Call> captured;
 
-    private record Compensation(Action code, int undoneSlot) {}
+    private record Compensation(Action code, int number) {}
 
     private record Call(ActivityType activity, Bytes arguments) {}
 
@@ -363,13 +363,13 @@ final class RunContext implements WorkflowContext {
     @Override
     public void compensate(Action undo) {
         checkCaller();
-        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.latestEffect()));
+        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.compensation(false)));
     }
 
     @Override
     public void compensateNext(Action undo) {
         checkCaller();
-        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.calls()));
+        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.compensation(true)));
     }
 
     @Override
@@ -444,7 +444,7 @@ final class RunContext implements WorkflowContext {
         if (next == null) {
             return null;
         }
-        steps.undoing(next.undoneSlot());
+        steps.undoing(next.number());
         return next.code();
     }
 

@@ -139,18 +139,13 @@ public interface Steps {
         throw Refusals.unsupported("a request");
     }
 
-    /** Returns the slot of the latest activity or child, or 0. A compensation that the code adds now undoes it. */
-    default int latestEffect() {
+    /** Tells that the code adds a compensation of its latest or of its next effect, and returns a number for it. */
+    default int compensation(boolean ofNext) {
         return 0;
     }
 
-    /** Returns the number of steps that the code has made, which is the slot of its next one. */
-    default int calls() {
-        return 0;
-    }
-
-    /** Tells that a compensation begins, which undoes the step in a slot if it makes any step itself. */
-    default void undoing(int slot) {}
+    /** Tells that the compensation with a number begins. It undoes its effect if it makes any step itself. */
+    default void undoing(int number) {}
 
     /** Tells that the code has thrown; {@code slot} is the step among the causes of its exception, or -1. */
     default void threw(int slot) {}

@@ -11,6 +11,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowCode;
@@ -351,28 +352,48 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public void retry() {
-            retryFrom(-1);
+            repairable().retry(type, key, -1, false);
         }
 
         @Override
         public void retry(int slot) {
+            repairable().retry(type, key, checked(slot), false);
+        }
+
+        @Override
+        public void retryAnew(int slot) {
+            repairable().retry(type, key, checked(slot), true);
+        }
+
+        @Override
+        public List<RetryStep> previewRetry() {
+            return repairable().previewRetry(type, key, -1, false);
+        }
+
+        @Override
+        public List<RetryStep> previewRetry(int slot, boolean anew) {
+            return repairable().previewRetry(type, key, checked(slot), anew);
+        }
+
+        private static int checked(int slot) {
             if (slot < 0) {
                 throw new IllegalArgumentException("a retry from slot " + slot + ": use a slot of the history");
             }
-            retryFrom(slot);
+            return slot;
         }
 
-        private void retryFrom(int slot) {
+        /** Returns the engine, unless this execution is a failed child. */
+        private WorkflowEngine repairable() {
             if (engine().find(type, key)
                     .filter(found -> BulkActions.isFailedChild(found.info()))
                     .isPresent()) {
                 throw Refusals.unfit(
                         type,
                         key,
-                        "is a failed child, whose work a retry of its parent repeats: retry its parent, or"
-                                + " restart it if the parent has handled the failure");
+                        "is a failed child, which continues when its parent is retried: retry its"
+                                + " parent, or restart it if the parent has handled the failure");
             }
-            engine().retry(type, key, slot);
+            return engine();
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.muster.codec.Added;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
@@ -178,9 +179,17 @@ public interface WorkflowEngine {
     }
 
     /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
-    default void retry(String type, String key, int slot) {
+    default void retry(String type, String key, int slot, boolean anew) {
         throw Refusals.unsupported("retry");
     }
+
+    /** Returns the steps that {@link #retry} would run again, or throws what it would throw. */
+    default List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
+        throw Refusals.unsupported("retry");
+    }
+
+    /** Cancels an execution that a search has found, unless it has had a cancellation and is not parked. */
+    void cancelOnce(WorkflowInfo info, WorkflowSearch search);
 
     /** Runs a closed or parked execution again. */
     default void restart(String type, String key) {

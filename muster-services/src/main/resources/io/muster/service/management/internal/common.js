@@ -95,7 +95,8 @@ export async function call(...request) {
   return body;
 }
 
-/** Buttons for an administrator. Each is [label, route, parameters, question], or a button; falsy ones are left out. */
+/** Buttons for an administrator. Each is [label, route, parameters, question], or a button; falsy ones are left out.
+ * A question is a text, or a function that fetches one. */
 export function actions(...list) {
   const offered = list.filter(each => each && state.node.admin);
   return element('span', 'actions', ...offered.map(each => Array.isArray(each) ? action(...each) : each));
@@ -103,7 +104,11 @@ export function actions(...list) {
 
 function action(label, path, parameters, question) {
   return Object.assign(button(label, '', async () => {
-    if (question && !confirm(question)) return;
+    try {
+      if (question && !confirm(typeof question === 'function' ? await question() : question)) return;
+    } catch (error) {
+      return banner('notice', `${label}: ${error.message}`);
+    }
     const outcome = await call(path, parameters, 'POST').then(() => 'done', error => error.message);
     banner('notice', `${label}: ${outcome}`);
     refresh();

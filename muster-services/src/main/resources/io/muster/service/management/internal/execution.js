@@ -5,17 +5,34 @@ import { openDialog, pageOf } from './send.js';
 const KINDS = { TIMER: 'sleep', SIGNAL: 'wait for', CHILD: 'child', ANY: 'first of', CANCEL: 'cancellation' };
 const TONES = { OK: 'good', FAILED: 'bad', TIMED_OUT: 'bad', PENDING: 'warn', RETRYING: 'warn' };
 const STEPS = 200;
+const LISTED = 20;
 const isOpen = run => ['RUNNING', 'WAITING', 'PARKED'].includes(run.state);
 const canRetry = run => ['FAILED', 'PARKED'].includes(run.state);
 const present = value => value !== null && value !== undefined;
 const some = (...children) => children.filter(Boolean);
 let page = { hash: null };
 
+/** Returns a line for each recorded step that a retry runs again. */
+export async function stepsOfRetry(parameters) {
+  const steps = await call('workflows/retry-preview', parameters);
+  const lines = steps.slice(0, LISTED).map(step => `${step.name}, step ${step.slot}`
+    + `${step.key === parameters.key ? '' : ' of the child ' + step.type}: ${step.newKey ? 'new' : 'same'} key`);
+  return steps.length > LISTED ? [...lines, `and ${steps.length - LISTED} more`] : lines;
+}
+
+function retry(label, parameters, warning = '') {
+  return [label, 'workflows/retry', parameters, async () => {
+    const lines = await stepsOfRetry(parameters);
+    return `Retry ${parameters.key}? ${warning}`
+      + (lines.length ? `These steps run again, and then those that have not run:\n\n${lines.join('\n')}` : 'No recorded step runs again.');
+  }];
+}
+
 /** The actions that the list of executions offers too. */
 export function repairs(run) {
   const { type, key } = run;
   return [
-    canRetry(run) && ['Retry', 'workflows/retry', { type, key }],
+    canRetry(run) && retry('Retry', { type, key }),
     run.state === 'PARKED' && ['Resume', 'workflows/resume', { type, key }],
     isOpen(run) && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key} and run its compensations?`],
     isOpen(run) && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`],
@@ -84,15 +101,16 @@ function row(run, step, axis) {
   const id = `${step.round} ${step.slot}`;
   const name = step.kind === 'CHILD' && step.key
     ? Object.assign(element('a', 'link', step.name), { href: pageOf({ type: step.name, key: step.key }) }) : step.name;
-  const again = canRetry(run) && !step.replaced && !step.compensation && ['Retry from here', 'workflows/retry',
-    { type: run.type, key: run.key, slot: step.slot }, `Run the steps of ${run.key} from step ${step.slot} on again?`];
+  const from = { type: run.type, key: run.key, slot: step.slot };
+  const again = canRetry(run) && !step.replaced && !step.compensation ? [retry('Retry from here', from),
+    step.key && step.outcome !== 'OK' && retry('Do anew', { ...from, anew: true }, 'A step whose answer was lost has its effect twice. ')] : [];
   return element('div', step.replaced ? 'step replaced' : 'step',
     element('div', 'head', ...some(
       element('span', 'slot', step.slot), element('b', '', KINDS[step.kind] ? KINDS[step.kind] + ' ' : '', name), badge(step.outcome),
       step.compensation && element('span', 'badge accent', 'compensation'), step.replaced && badge('replaced'),
       step.attempts > 1 && element('span', 'muted', step.attempts + ' attempts'))),
     element('div', 'when', bar(step, axis), time(step.started),
-      some(step.outcome !== 'PENDING' && duration(step.durationMillis), step.node).map(part => ' · ' + part).join(''), actions(again)),
+      some(step.outcome !== 'PENDING' && duration(step.durationMillis), step.node).map(part => ' · ' + part).join(''), actions(...again)),
     element('div', 'body', ...some(
       value(id, step.kind === 'CHILD' ? 'Input' : 'Arguments', step.arguments),
       value(id, step.kind === 'SIGNAL' ? 'Value' : 'Result', step.result),

@@ -1,14 +1,15 @@
 // The list of executions: counts, search, and actions on all that a filter selects.
 import { PAGE, actions, badge, button, byId, call, element, pager, refresh, show, state, table, time } from './common.js';
-import { repairs } from './execution.js';
+import { repairs, stepsOfRetry } from './execution.js';
 import { attributesOf, openDialog, pageOf } from './send.js';
 
 const EFFECTS = {
-  Retry: 'They continue from their failed steps.',
+  Retry: 'The steps that run again are listed below the first 20 executions.',
   Cancel: 'Their compensations run.',
   Terminate: 'They end without their compensations.',
 };
 const EXAMPLES = 100;
+const PREVIEWS = 20;
 const input = name => byId('workflow-' + name);
 let filter = read();
 let job = null;
@@ -62,12 +63,24 @@ async function walk(mine, dryRun, report) {
   return sum;
 }
 
+/** Adds the steps that a retry runs again to an example. That is type/key, where both may have slashes, or a refusal. */
+async function withSteps(example) {
+  for (const { index } of /^MUSTER-\d{4} | is a failed child: /.test(example) ? [] : example.matchAll(/\//g)) {
+    const lines = await stepsOfRetry({ type: example.slice(0, index), key: example.slice(index + 1) }).catch(() => null);
+    if (lines) return [example, ...lines.length ? lines : ['no recorded step']].join('\n  ');
+  }
+  return example;
+}
+
 async function preview(action) {
   if (job?.changing) return;
   close();
   const mine = job = { action, filter };
   const sum = await walk(mine, true, ({ matched }) =>
     panel(element('div', '', `Dry run: ${matched} so far…`), buttons(button('Stop', '', close))));
+  for (let i = 0; action === 'Retry' && !mine.stopped && i < Math.min(PREVIEWS, sum.examples.length); i++) {
+    sum.examples[i] = await withSteps(sum.examples[i]);
+  }
   if (mine.stopped) return;
   const everything = Object.values(mine.filter).every(value => !value.length);
   const confirmation = !sum.error && sum.matched > 0 && button(`${action} ${everything ? 'all ' : ''}${sum.matched}`, 'primary', () => apply(mine, sum.matched));

@@ -5,7 +5,7 @@ import io.muster.service.workflow.internal.StoredStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of the stored schedules of a shard. All need command level 2. Times are in milliseconds. */
+/** The commands of the stored schedules of a shard. All need at least command level 2. Times are in milliseconds. */
 public sealed interface ScheduleCommand {
     /** Creates or updates a schedule. Without a target, it only updates the times. */
     @Added(level = 2)
@@ -30,6 +30,10 @@ public sealed interface ScheduleCommand {
     /** Reports that the execution of an occurrence has ended. */
     @Added(level = 2)
     record Ended(String name, String key) implements ScheduleCommand {}
+
+    /** Asks that an occurrence may run again, in one round of its execution. */
+    @Added(level = 4)
+    record RequestTurn(String name, String type, String key, int round) implements ScheduleCommand {}
 
     /** The reply to a command. */
     enum Reply {

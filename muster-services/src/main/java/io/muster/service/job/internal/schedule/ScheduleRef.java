@@ -20,4 +20,12 @@ public record ScheduleRef(int shard, String name, boolean waits) {
                     new ScheduleCommand.Ended(name, key));
         }
     }
+
+    /** Asks the schedule, during apply, to let a reopened execution run as soon as its overlap rule allows. */
+    public void requestTurn(String type, String key, int round, PartContext<?> context) {
+        context.send(
+                ScheduleState.PART,
+                new ShardId(ShardId.DEFAULT_GROUP, shard),
+                new ScheduleCommand.RequestTurn(name, type, key, round));
+    }
 }

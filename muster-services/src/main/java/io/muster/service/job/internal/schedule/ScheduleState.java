@@ -25,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleCommand.Reply> {
     /** The part as clients and other parts name it. The shards declare {@link #part}. */
     static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
-            part((context, start, key, schedule) -> {});
+            part((context, start, key, schedule) -> {}, (context, request, schedule) -> {});
 
     /** A start that is at most this old was meant as now: the call takes time, and the caller has another clock. */
     private static final long RECENT_START_MILLIS = 60_000;
 
     private final Starter starter;
+    private final Continuer continuer;
+    private final WaitingTurns turns;
     private final Table<String, Definition> definitions;
     private final Table<String, Progress> progress;
     private final Timers<String> timers;
@@ -43,6 +45,12 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     public interface Starter {
         /** Sends a start, whose execution must report its end to the schedule. */
         void start(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule);
+    }
+
+    /** Tells the workflow engine that a reopened occurrence may run. It runs in apply. */
+    public interface Continuer {
+        /** Sends the answer to a request. */
+        void grant(PartContext<?> context, ScheduleCommand.RequestTurn request, ScheduleRef schedule);
     }
 
     /**
@@ -59,8 +67,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         DUE
     }
 
-    private ScheduleState(PartTables tables, Starter starter) {
+    private ScheduleState(PartTables tables, Starter starter, Continuer continuer) {
         this.starter = starter;
+        this.continuer = continuer;
+        turns = new WaitingTurns(tables);
         definitions =
                 tables.table("definitions", String.class, Definition.class, (name, row) -> weight(name, row.target()));
         progress = tables.table("progress", String.class, Progress.class, (name, row) -> 0);
@@ -86,12 +96,13 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     }
 
     /** Returns the part of the shards that has the stored schedules. */
-    public static ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> part(Starter starter) {
+    public static ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> part(
+            Starter starter, Continuer continuer) {
         return ShardPart.of(
                 "schedule",
                 ScheduleCommand.class,
                 ScheduleCommand.Reply.class,
-                tables -> new ScheduleState(tables, starter));
+                tables -> new ScheduleState(tables, starter, continuer));
     }
 
     static long weight(String name, StoredStart target) {
@@ -111,6 +122,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             case ScheduleCommand.Delete delete -> {
                 timers.cancel(delete.name());
                 progress.remove(delete.name());
+                grantAll(delete.name(), context);
                 yield definitions.remove(delete.name()) == null
                         ? ScheduleCommand.Reply.UNKNOWN
                         : ScheduleCommand.Reply.OK;
@@ -123,8 +135,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 fire.plans().forEach(plan -> carryOut(plan, context));
                 yield ScheduleCommand.Reply.OK;
             }
-            case ScheduleCommand.Ended ended ->
-                change(
+            case ScheduleCommand.RequestTurn request -> requestTurn(request, context);
+            case ScheduleCommand.Ended ended -> {
+                turns.remove(ended.name(), ended.key());
+                yield change(
                         ended.name(),
                         context,
                         row -> row.running() != null
@@ -132,7 +146,50 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                                                 .equals(ended.key())
                                 ? row.withRunning(null)
                                 : row);
+            }
         };
+    }
+
+    private ScheduleCommand.Reply requestTurn(ScheduleCommand.RequestTurn request, PartContext<?> context) {
+        Progress row = progress.find(request.name());
+        if (row == null) {
+            grant(request, false, context);
+        } else if (row.running() != null && row.running().time() == timeOf(request)) {
+            // A recovery may have lost the answer.
+            grant(request, true, context);
+        } else {
+            turns.add(request);
+            store(request.name(), row, context);
+        }
+        return ScheduleCommand.Reply.OK;
+    }
+
+    private static long timeOf(ScheduleCommand.RequestTurn request) {
+        return Instant.parse(request.key().substring(request.name().length() + 1))
+                .toEpochMilli();
+    }
+
+    private void grant(ScheduleCommand.RequestTurn request, boolean waits, PartContext<?> context) {
+        continuer.grant(context, request, new ScheduleRef(context.shard().number(), request.name(), waits));
+    }
+
+    private void grantAll(String name, PartContext<?> context) {
+        for (var request = turns.poll(name); request != null; request = turns.poll(name)) {
+            grant(request, false, context);
+        }
+    }
+
+    /** Lets reopened occurrences run as far as the overlap rule allows. They precede those that are due. */
+    private Progress grantTurns(String name, Progress row, Overlap overlap, PartContext<?> context) {
+        if (overlap == Overlap.ALLOW) {
+            grantAll(name, context);
+        }
+        ScheduleCommand.RequestTurn next = row.running() == null ? turns.poll(name) : null;
+        if (next == null) {
+            return row;
+        }
+        grant(next, true, context);
+        return row.withRunning(new Progress.Running(next.type(), timeOf(next), false));
     }
 
     static String key(String name, long time) {
@@ -149,9 +206,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     }
 
     /** Stores the progress, and asks for a plan now, at the next occurrence, or not until something changes. */
-    private void store(String name, Progress row, PartContext<?> context) {
+    private void store(String name, Progress given, PartContext<?> context) {
         long now = context.entry().time().toEpochMilli();
         Overlap overlap = definitions.require(name).times().overlap();
+        Progress row = grantTurns(name, given, overlap, context);
         boolean plan = row.next() == 0
                 || (row.next() <= now && row.decides(overlap))
                 || (row.backfill() != null && row.free(overlap));

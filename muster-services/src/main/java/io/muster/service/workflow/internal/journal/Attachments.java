@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Table;
 import io.muster.service.sharding.internal.PartTables;
@@ -31,6 +32,7 @@ final class Attachments {
 
     final Table<RunKey, Annex> annexes;
     final Table<Slot.Key, Checkpoint> checkpoints;
+    final FormerSteps former;
     private final Table<RequestKey, Request> requests;
     private final Table<String, Boolean> sensitive;
     private final Map<RunKey, TreeMap<Long, String>> requestIds = new HashMap<>();
@@ -75,8 +77,16 @@ final class Attachments {
     }
 
     /** What a closed execution keeps of all this, and the signals that it never read. */
-    record Kept(Annex annex, List<Request> requests, List<JournalTables.Signal> unread) {
-        static final Kept NONE = new Kept(Annex.NONE, List.of(), List.of());
+    record Kept(
+            Annex annex,
+            List<Request> requests,
+            List<JournalTables.Signal> unread,
+            @Added(level = 4) @Nullable ForRetry storedForRetry) {
+        static final Kept NONE = new Kept(Annex.NONE, List.of(), List.of(), null);
+
+        ForRetry forRetry() {
+            return storedForRetry == null ? ForRetry.NONE : storedForRetry;
+        }
 
         @Nullable
         Request request(String id) {
@@ -87,7 +97,13 @@ final class Attachments {
         }
     }
 
+    /** The progress outside the journal that a retry keeps. */
+    record ForRetry(List<FormerSteps.Step> former, SortedMap<Integer, Checkpoint> checkpoints) {
+        static final ForRetry NONE = new ForRetry(List.of(), Collections.emptySortedMap());
+    }
+
     Attachments(PartTables tables) {
+        former = new FormerSteps(tables);
         annexes = tables.table("annexes", RunKey.class, Annex.class, (key, row) -> row.weight());
         checkpoints = tables.table(
                 "checkpoints",
@@ -201,17 +217,21 @@ final class Attachments {
 
     /** Returns the data of an open execution as a closed one keeps it, or null if there is none. */
     @Nullable
-    Kept kept(RunKey key, List<JournalTables.Signal> unread) {
-        Kept kept = new Kept(annex(key), requests(key), unread);
+    Kept kept(RunKey key, long serial, List<JournalTables.Signal> unread) {
+        ForRetry progress = new ForRetry(former.of(key), checkpoints(serial));
+        Kept kept = new Kept(annex(key), requests(key), unread, progress.equals(ForRetry.NONE) ? null : progress);
         return kept.equals(Kept.NONE) ? null : kept;
     }
 
     void remove(RunKey key) {
         annexes.remove(key);
+        former.clear(key);
         requests(key).forEach(request -> requests.remove(new RequestKey(key, request.id())));
     }
 
-    void restore(RunKey key, Kept kept) {
+    void restore(RunKey key, long serial, Kept kept) {
+        kept.forRetry().former().forEach(step -> former.put(key, step));
+        kept.forRetry().checkpoints().forEach((slot, beat) -> checkpoints.put(new Slot.Key(serial, slot), beat));
         if (!kept.annex().equals(Annex.NONE)) {
             annexes.put(key, kept.annex());
         }

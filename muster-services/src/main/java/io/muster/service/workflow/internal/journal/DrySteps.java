@@ -14,6 +14,7 @@ final class DrySteps extends ReplaySteps {
     private final JournalTables.Copy journal;
 
     private @Nullable String warning;
+    private Extras.@Nullable Compensations compensations;
     private @Nullable String unreadablePart;
 
     DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
@@ -39,8 +40,14 @@ final class DrySteps extends ReplaySteps {
     }
 
     @Override
-    boolean atLevel2() {
-        return true;
+    int level() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    @Nullable
+    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments) {
+        return null;
     }
 
     @Override
@@ -59,7 +66,14 @@ final class DrySteps extends ReplaySteps {
     }
 
     @Override
-    void compensating(Extras.Compensations compensations) {}
+    void compensating(Extras.Compensations value) {
+        compensations = value;
+    }
+
+    /** Returns the compensations that the replay has passed, or null if they have not begun. */
+    Extras.@Nullable Compensations compensations() {
+        return compensations;
+    }
 
     @Override
     public boolean replaying() {
@@ -79,6 +93,7 @@ final class DrySteps extends ReplaySteps {
     @Override
     public void withdraw(int slot) {
         check();
+        withdrew(slot);
     }
 
     @Override

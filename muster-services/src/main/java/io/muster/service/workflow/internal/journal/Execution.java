@@ -72,7 +72,15 @@ record Execution(
      * @param from the number of calls that the code had made
      * @param slot the slot of the cancellation, which the compensations follow
      */
-    record Cut(int from, int slot) {}
+    record Cut(int from, int slot) {
+        /** Returns the failure text of the cancelled execution. */
+        String describe() {
+            return from == slot
+                    ? "cancelled"
+                    : "cancelled; the code no longer reaches slots " + from + " to " + (slot - 1)
+                            + ", so their effects were not compensated";
+        }
+    }
 
     /** What a cancellation does to a wait. */
     enum Mode {
@@ -113,6 +121,30 @@ record Execution(
     /** Returns whether a closed execution keeps more than a full shard can afford. */
     boolean hasDetails() {
         return fault != null || firstInput != null || origin.spec().input().size() > 0;
+    }
+
+    Execution withExtras(Extras next) {
+        return new Execution(
+                origin,
+                state,
+                cancel,
+                await,
+                length,
+                bytes,
+                token,
+                updated,
+                status,
+                stall,
+                failure,
+                retry,
+                result,
+                details,
+                compensating,
+                cut,
+                fault,
+                firstInput,
+                lastWait,
+                next.stored());
     }
 
     Execution withoutDetails() {
@@ -169,6 +201,27 @@ record Execution(
         return compensating || retry >= 0 || cut != null;
     }
 
+    /** Returns whether a cancellation has told a run that was parked in its compensations to go on with them. */
+    boolean forcedToCompensate() {
+        return cancel == Cancel.FORCED && compensating && cut == null;
+    }
+
+    /** Returns whether a slot is before the cancellation that has cut off a parked run. */
+    boolean beforeCut(int slot) {
+        return cut != null && slot <= cut.slot();
+    }
+
+    /** Returns why the journal has no room for a step, or null. Compensations are no more than the steps they undo. */
+    @Nullable
+    String lackOfRoom(int slot, boolean undoing) {
+        boolean full = slot >= (undoing ? 2 : 1) * JournalTables.SLOTS_MAX
+                || bytes >= (undoing ? JournalTables.COMPENSATIONS_MAX : JournalTables.BYTES_MAX);
+        return full
+                ? "the journal is full, with " + slot + " steps and " + bytes + " bytes; call continueAsNew before "
+                        + JournalTables.SLOTS_MAX + " steps or " + JournalTables.BYTES_MAX + " bytes"
+                : null;
+    }
+
     /** Returns the number of slots before those of the compensations. */
     int ownSteps() {
         Extras.Compensations compensations = extras().compensations();
@@ -177,6 +230,10 @@ record Execution(
 
     /** Returns the key of an activity or a child, given its row if it has one. */
     String stepKey(int slot, @Nullable Slot row) {
+        String kept = row == null ? null : row.keptKey();
+        if (kept != null) {
+            return kept;
+        }
         String key = origin.stepKey(slot, row == null ? extras().roundOf(slot) : row.round());
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
         // Activities without an outcome may have used the slots after a cut, and their keys must not be used again.

@@ -1,10 +1,16 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.codec.Added;
+import io.muster.service.internal.Bytes;
 import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.queue.internal.Admission;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param earlierRounds the round of each step that was in flight at a retry and is not replaced, by slot
  * @param compensations where the compensations are, or null before the first
  * @param retryPoint what the code had seen when it failed or was parked, or null
+ * @param tail the round of the steps that may have been in flight beyond the journal at a retry, or null
+ * @param awaitsTurn whether the execution was reopened, and waits until its schedule lets it run
  */
 record Extras(
         Given given,
         int round,
         SortedMap<Integer, Integer> earlierRounds,
         @Nullable Compensations compensations,
-        @Nullable RetryPoint retryPoint) {
+        @Nullable RetryPoint retryPoint,
+        @Added(level = 4) @Nullable Tail tail,
+        @Added(level = 4) boolean awaitsTurn) {
     /** Stands for the absence of extras, and is not stored. */
     static final Extras NONE = of(Given.NONE, 0);
 
@@ -51,6 +61,10 @@ record Extras(
             return new Given(attributes, context, time, firstSignalKey, admission, schedule);
         }
 
+        Given withSchedule(ScheduleRef next) {
+            return new Given(attributes, context, deadline, firstSignalKey, admission, next);
+        }
+
         boolean isJob() {
             return admission != null && admission.scope() == Admission.Scope.JOB;
         }
@@ -61,32 +75,100 @@ record Extras(
      *
      * @param firstSlot the slot of their first step
      * @param undoneFrom the first slot that they have undone; {@code firstSlot} if they have made no step
+     * @param undone the slots that they have undone, as the bytes of a bit set; null below command level 4
+     * @param registered the number of compensations that the code had registered; 0 below command level 4
      */
-    record Compensations(int firstSlot, int undoneFrom) {}
+    record Compensations(
+            int firstSlot,
+            int undoneFrom,
+            @Added(level = 4) @Nullable Bytes undone,
+            @Added(level = 4) int registered) {
+        /** Returns the slots that were undone, or null if only the first is known. */
+        @Nullable
+        BitSet undoneSlots() {
+            return undone == null ? null : BitSet.valueOf(undone.array());
+        }
+
+        /** Returns what is known after a further report. A replay also reports the compensations of earlier replays. */
+        Compensations and(Compensations told) {
+            BitSet all = told.undoneSlots();
+            if (all == null) {
+                return told.undoneFrom < undoneFrom ? told : this;
+            }
+            all.or(Objects.requireNonNullElse(undoneSlots(), all));
+            Compensations further = told.undoneFrom < undoneFrom ? told : this;
+            return new Compensations(
+                    further.firstSlot, further.undoneFrom, Bytes.of(all.toByteArray()), told.registered);
+        }
+    }
+
+    /** The slots from {@code from} on get the keys of an earlier round. */
+    record Tail(int from, int round) {}
 
     /**
      * What decides which steps a retry runs again.
      *
      * @param failedSlot the step whose failure has ended the code, or -1
      * @param calls the steps that the code had made when it saw that failure, or else when it ended
-     * @param seen the failures that the code has seen
+     * @param seen the failures that the code has seen, if they are few
+     * @param packed those failures as pairs of unsigned 16-bit numbers, if they are many; or null
      */
-    record RetryPoint(int failedSlot, int calls, List<Seen> seen) {}
+    record RetryPoint(
+            int failedSlot,
+            int calls,
+            List<Seen> seen,
+            @Added(level = 4) @Nullable Bytes packed) {
+        /** The most failures that {@code seen} has. */
+        static final int LISTED_MAX = 500;
+
+        static RetryPoint of(int failedSlot, int calls, SortedMap<Integer, Integer> seenAt) {
+            if (seenAt.size() <= LISTED_MAX) {
+                List<Seen> seen = seenAt.entrySet().stream()
+                        .map(each -> new Seen(each.getKey(), each.getValue()))
+                        .toList();
+                return new RetryPoint(failedSlot, calls, seen, null);
+            }
+            ByteBuffer pairs = ByteBuffer.allocate(2 * Character.BYTES * seenAt.size());
+            seenAt.forEach((slot, made) -> pairs.putChar((char) slot.intValue()).putChar((char) made.intValue()));
+            return new RetryPoint(failedSlot, calls, List.of(), Bytes.of(pairs.array()));
+        }
+
+        /** Returns {@link Seen#calls} by slot. */
+        Map<Integer, Integer> seenAt() {
+            Map<Integer, Integer> all = new HashMap<>();
+            seen.forEach(each -> all.put(each.slot(), each.calls()));
+            ByteBuffer pairs = ByteBuffer.wrap(
+                    Objects.requireNonNullElse(packed, Bytes.EMPTY).array());
+            while (pairs.hasRemaining()) {
+                all.put((int) pairs.getChar(), (int) pairs.getChar());
+            }
+            return all;
+        }
+    }
 
     /** A failed or cancelled step, and the number of steps that the code had made when it saw or cancelled it. */
     record Seen(int slot, int calls) {}
 
     static Extras of(Given given, int round) {
-        return new Extras(given, round, Collections.emptySortedMap(), null, null);
+        return new Extras(given, round, Collections.emptySortedMap(), null, null, null, false);
     }
 
     /** Returns the round of a step that has no row yet. */
     int roundOf(int slot) {
-        return earlierRounds.getOrDefault(slot, round);
+        return earlierRounds.getOrDefault(slot, tail != null && slot >= tail.from() ? tail.round() : round);
     }
 
     Extras with(@Nullable Compensations nextCompensations, @Nullable RetryPoint nextPoint) {
-        return new Extras(given, round, earlierRounds, nextCompensations, nextPoint);
+        return new Extras(given, round, earlierRounds, nextCompensations, nextPoint, tail, awaitsTurn);
+    }
+
+    /** Returns whether a step in a slot may repeat a former one. An activity that was in flight has its key. */
+    boolean mayRepeatAt(int slot) {
+        return round > 0 && !earlierRounds.containsKey(slot);
+    }
+
+    Extras withTurn(ScheduleRef schedule, boolean awaited) {
+        return new Extras(given.withSchedule(schedule), round, earlierRounds, compensations, retryPoint, tail, awaited);
     }
 
     /** Returns the form in a row. */

@@ -108,6 +108,27 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Retry(RunKey key, int slot) implements JournalCommand {}
 
+    /** Like a retry from a slot, but all steps from there on get new keys. */
+    @Added(level = 4)
+    record RetryAnew(RunKey key, int slot) implements JournalCommand {}
+
+    /** Adds what a retry must know to an execution that closed below command level 4, unless it has changed since. */
+    @Added(level = 4)
+    record Explain(RunKey key, long updated, Extras.Compensations compensations, Extras.@Nullable RetryPoint retryPoint)
+            implements JournalCommand {}
+
+    /** Lets a child that has not completed continue for its retried parent. It answers with its end. */
+    @Added(level = 4)
+    record ContinueChild(RunKey key, Origin.Parent parent, Bytes input, long inputHash) implements JournalCommand {}
+
+    /** Lets a reopened occurrence run in one round. */
+    @Added(level = 4)
+    record Turn(RunKey key, int round, ScheduleRef schedule) implements JournalCommand {}
+
+    /** Cancels an execution, unless it has had a cancellation and is not parked. */
+    @Added(level = 4)
+    record CancelOnce(RunKey key) implements JournalCommand {}
+
     /** Runs an execution again from the top, with another version unless that is 0. */
     @Added(level = 2)
     record Restart(RunKey key, int version) implements JournalCommand {}
@@ -248,6 +269,15 @@ sealed interface JournalCommand {
         @Override
         public Progress withoutDetails() {
             return new Enqueue(slot, name, queue, arguments.withoutValue());
+        }
+    }
+
+    /** Makes a step that a retry has taken out again. {@code input} is that of a child, or empty. */
+    @Added(level = 4)
+    record Repeat(int slot, FormerSteps.Id former, RecordedArguments arguments, Bytes input) implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new Repeat(slot, former, arguments.withoutValue(), input);
         }
     }
 

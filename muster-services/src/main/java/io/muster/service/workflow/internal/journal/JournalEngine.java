@@ -14,6 +14,7 @@ import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -55,6 +56,7 @@ final class JournalEngine implements WorkflowEngine {
     private final Verifier verifier;
     private final SensitiveFields sensitive;
     private final JournalStarter starter;
+    private final JournalRepairs repairs;
 
     JournalEngine(
             PartClient<JournalState, JournalCommand, JournalReply> client,
@@ -68,6 +70,7 @@ final class JournalEngine implements WorkflowEngine {
         this.verifier = new Verifier(this, client.node());
         this.sensitive = new SensitiveFields(client, catalog.payloads().sensitiveFields());
         this.starter = new JournalStarter(this, client, sensitive, queues);
+        this.repairs = new JournalRepairs(this, client);
         JournalQueries.ALL.forEach(client::serve);
     }
 
@@ -130,7 +133,7 @@ final class JournalEngine implements WorkflowEngine {
         };
     }
 
-    private void call(RunKey key, JournalCommand command) {
+    void call(RunKey key, JournalCommand command) {
         call(key, shard(key), command, client.options());
     }
 
@@ -360,10 +363,18 @@ final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
-    public void retry(String type, String name, int slot) {
-        RunKey key = new RunKey(type, name);
-        client.requireLevel2(shard(key), "retry");
-        call(key, new JournalCommand.Retry(key, slot));
+    public void retry(String type, String name, int slot, boolean anew) {
+        repairs.retry(new RunKey(type, name), slot, anew);
+    }
+
+    @Override
+    public List<RetryStep> previewRetry(String type, String name, int slot, boolean anew) {
+        return repairs.preview(new RunKey(type, name), slot, anew);
+    }
+
+    @Override
+    public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
+        repairs.cancelOnce(info, search);
     }
 
     @Override

@@ -42,6 +42,8 @@ final class JournalQueries {
             int unread,
             @Added(level = 2) @Nullable String firstSignalKey) {}
 
+    record Candidate(long serial, WorkflowSearch search) {}
+
     record Fields(List<String> fields) {}
 
     record Counts(List<WorkflowSearch.Count> counts) {}
@@ -137,6 +139,22 @@ final class JournalQueries {
                     "request", RequestOf.class, Standing.class, JournalQueries::standing)
             .wokenBy(RequestOf::key);
 
+    /** Returns the step that awaits an open execution, or null. Since command level 4. */
+    static final ShardQuery<RunKey, Origin.Parent> PARENT =
+            of("parent", RunKey.class, Origin.Parent.class, (tables, key) -> {
+                Execution run = tables.executions.find(key);
+                return run == null ? null : run.origin().parent();
+            });
+
+    /** Returns the key of an open run if a search selects it, and otherwise null. Since command level 4. */
+    static final ShardQuery<Candidate, RunKey> MATCH = of("match", Candidate.class, RunKey.class, (tables, asked) -> {
+        RunKey key = tables.keyOf(asked.serial());
+        Execution run = tables.run(asked.serial());
+        return key != null && run != null && SearchIndex.selects(asked.search(), run.item(key), run.state())
+                ? key
+                : null;
+    });
+
     static final List<ShardQuery<?, ?>> ALL = List.of(
             FIND,
             CLOSED,
@@ -151,16 +169,14 @@ final class JournalQueries {
             SENSITIVE,
             DATA,
             PUBLISHED,
-            REQUEST);
+            REQUEST,
+            PARENT,
+            MATCH);
 
     private JournalQueries() {}
 
     private static @Nullable Data data(JournalTables tables, RunKey key) {
-        Execution open = tables.executions.find(key);
-        JournalTables.Copy copy = open == null
-                ? tables.closed.find(key)
-                : tables.withJournal(
-                        open, tables.attachments.kept(key, new SignalBuffer(tables, key).oldest(UNREAD_BYTES_SHOWN)));
+        JournalTables.Copy copy = tables.wholeCopy(key, UNREAD_BYTES_SHOWN);
         return copy == null
                 ? null
                 : new Data(

@@ -29,6 +29,9 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
     static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
 
     private static final int DROPS_PER_ENTRY = 64;
+    private static final String TOO_MANY_FORMER_STEPS =
+            "has too many steps from earlier retries that its code no longer makes: restart it, or"
+                    + " retry it anew from its first step";
 
     private static final List<WorkflowState> OPEN =
             Stream.of(WorkflowState.values()).filter(state -> !state.closed()).toList();
@@ -74,7 +77,12 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
                         edit(tables.keyOf(child.serial()), context, run -> new RunChildren(run).ended(child));
                     case JournalCommand.FindChild find -> findChild(find, context);
                     case JournalCommand.Request request -> request(request, context);
-                    case JournalCommand.Retry retry -> retry(retry, context);
+                    case JournalCommand.Retry retry -> retry(retry.key(), retry.slot(), false, context);
+                    case JournalCommand.RetryAnew retry -> retry(retry.key(), retry.slot(), true, context);
+                    case JournalCommand.Explain explain -> explain(explain);
+                    case JournalCommand.ContinueChild child -> continueChild(child, context);
+                    case JournalCommand.Turn turn -> turn(turn, context);
+                    case JournalCommand.CancelOnce cancel -> change(cancel.key(), context, Transition::cancelOnce);
                     case JournalCommand.Restart restart -> restart(restart, context);
                     case JournalCommand.Delete delete -> delete(delete.key());
                     case JournalCommand.Mask mask -> {
@@ -154,18 +162,70 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
         return reply;
     }
 
-    private JournalReply retry(JournalCommand.Retry retry, PartContext<JournalCommand> context) {
-        JournalTables.Copy copy = tables.copy(retry.key());
-        String refusal = copy == null ? null : RunRewind.refusesRetry(copy, retry.slot());
+    private JournalReply retry(RunKey key, int slot, boolean anew, PartContext<JournalCommand> context) {
+        JournalTables.Copy copy = tables.wholeCopy(key, 0);
+        String refusal = copy == null ? null : RetryPlan.refusal(copy, slot);
         if (copy == null || refusal != null) {
             return refusal == null ? JournalReply.UNKNOWN : JournalReply.refused(refusal);
         }
-        RunEdit run = reopen(retry.key(), copy, context);
-        if (!new RunRewind(run).retry(retry.slot())) {
-            return change(retry.key(), context, Transition::resume);
+        RetryPlan plan = new RetryPlan(copy, slot, anew);
+        if (plan.resumes()) {
+            return change(key, context, Transition::resume);
         }
+        if (context.level() >= 4 && plan.keepsTooMuch()) {
+            return JournalReply.refused(TOO_MANY_FORMER_STEPS);
+        }
+        RunEdit run = reopen(key, copy, context);
+        new RunRewind(run).retry(plan);
         run.save();
         return JournalReply.OK;
+    }
+
+    private JournalReply explain(JournalCommand.Explain explain) {
+        JournalTables.Copy copy = tables.closed.find(explain.key());
+        if (copy != null && copy.execution().updated() == explain.updated() && !RetryPlan.lacksJournal(copy)) {
+            tables.closed.delete(explain.key());
+            tables.closed.add(explain.key(), copy.explained(explain), true);
+        }
+        return JournalReply.OK;
+    }
+
+    private JournalReply continueChild(JournalCommand.ContinueChild call, PartContext<JournalCommand> context) {
+        JournalTables.Copy copy = tables.copy(call.key());
+        if (copy == null || !isChild(call.key(), copy.execution(), 0)) {
+            fail(call.parent(), "workflow " + call.key() + " " + RetryPlan.CHILD_GONE, context);
+            return JournalReply.OK;
+        }
+        Execution child = copy.execution();
+        boolean otherInput = !isChild(call.key(), child, call.inputHash());
+        if (!otherInput && (!child.state().closed() || child.state() == WorkflowState.COMPLETED)) {
+            return findChild(new JournalCommand.FindChild(call.key(), call.parent(), call.inputHash(), false), context);
+        }
+        String refusal = !child.state().closed()
+                ? "still runs with another input: retry its parent again once it has ended"
+                : RetryPlan.lacksJournal(copy)
+                        ? RetryPlan.CHILD_GONE
+                        : RetryPlan.ofChild(copy, otherInput).keepsTooMuch() ? TOO_MANY_FORMER_STEPS : null;
+        if (refusal != null) {
+            fail(call.parent(), "workflow " + call.key() + " " + refusal, context);
+        } else {
+            RunEdit run = reopen(call.key(), copy, context);
+            new RunRewind(run).continueChild(copy, call, otherInput);
+            run.save();
+        }
+        return JournalReply.OK;
+    }
+
+    private JournalReply turn(JournalCommand.Turn turn, PartContext<JournalCommand> context) {
+        if (tables.executions.find(turn.key()) == null) {
+            turn.schedule().ended(turn.key().key(), context);
+        }
+        return edit(turn.key(), context, run -> {
+            if (run.extras.awaitsTurn() && run.extras.round() == turn.round()) {
+                run.extras = run.extras.withTurn(turn.schedule(), false);
+                new RunChildren(run).proceedUnlessHeldBack();
+            }
+        });
     }
 
     private JournalReply restart(JournalCommand.Restart restart, PartContext<JournalCommand> context) {
@@ -313,6 +373,11 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
         tables.tickets.recovered(floor, context);
         for (RunKey key : tables.keys(OPEN)) {
             Execution run = tables.executions.require(key);
+            new RunChildren(new RunEdit(tables, context, key, run)).askForFormer();
+            ScheduleRef schedule = run.extras().given().schedule();
+            if (schedule != null && run.extras().awaitsTurn()) {
+                schedule.requestTurn(key.type(), key.key(), run.extras().round(), context);
+            }
             for (int slot = 0; slot < run.length(); slot++) {
                 Slot row = tables.slot(run.serial(), slot);
                 if (row != null && row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {

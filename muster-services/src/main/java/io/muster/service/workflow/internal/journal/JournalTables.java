@@ -38,6 +38,11 @@ final class JournalTables {
     static final long BYTES_MAX = 4L << 20;
     /** Steps that began in time may bring their results until a journal has this size. */
     static final long RESULTS_MAX = 2 * BYTES_MAX;
+    /** Why a run is parked that has reached that size. */
+    static final String FULL_OF_RESULTS = "the results of parallel steps have filled the journal's "
+            + RESULTS_MAX + " bytes; its history shows the steps that lost their result or did not run."
+            + " Cancel the execution, and let the steps return references to large data";
+
     /** Compensations may go on until a journal has this size, also if results have filled it. */
     static final long COMPENSATIONS_MAX = 3 * BYTES_MAX;
     /** Beyond this size of its arguments and stack traces, a journal keeps only what replays depend on. */
@@ -80,6 +85,13 @@ final class JournalTables {
             Execution execution,
             Map<Integer, Slot> slots,
             @Added(level = 2) Attachments.@Nullable Kept attached) {
+        Copy explained(JournalCommand.Explain by) {
+            return new Copy(
+                    execution.withExtras(execution.extras().with(by.compensations(), by.retryPoint())),
+                    slots,
+                    attached);
+        }
+
         Attachments.Kept kept() {
             return attached == null ? Attachments.Kept.NONE : attached;
         }
@@ -188,9 +200,10 @@ final class JournalTables {
 
     /** Moves an execution that has ended, with its journal, to the closed ones. */
     void close(RunKey key, Execution run, List<Signal> unread, boolean atLevel2) {
-        Copy copy = withJournal(run, atLevel2 ? attachments.kept(key, unread) : null);
+        Copy copy = withJournal(run, atLevel2 ? attachments.kept(key, run.serial(), unread) : null);
         if (copy.attached() != null) {
             attachments.remove(key);
+            attachments.removeCheckpoints(run.serial());
         }
         copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
         executions.remove(key);
@@ -203,7 +216,7 @@ final class JournalTables {
         closed.delete(key);
         copy.slots()
                 .forEach((slot, row) -> slots.put(new Slot.Key(copy.execution().serial(), slot), row));
-        attachments.restore(key, copy.kept());
+        attachments.restore(key, copy.execution().serial(), copy.kept());
         copy.kept().unread().forEach(signal -> new SignalBuffer(this, key).add(signal.name(), signal.value()));
     }
 
@@ -254,6 +267,16 @@ final class JournalTables {
     Copy copy(RunKey key) {
         Execution run = executions.find(key);
         return run == null ? closed.find(key) : withJournal(run, null);
+    }
+
+    /** Like {@link #copy}, but an open execution has its attachments too, with unread signals up to a size. */
+    @Nullable
+    Copy wholeCopy(RunKey key, long unreadBytes) {
+        Execution open = executions.find(key);
+        return open == null
+                ? closed.find(key)
+                : withJournal(
+                        open, attachments.kept(key, open.serial(), new SignalBuffer(this, key).oldest(unreadBytes)));
     }
 
     Copy withJournal(Execution run, Attachments.@Nullable Kept attached) {

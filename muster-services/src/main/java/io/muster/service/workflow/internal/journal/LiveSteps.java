@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -49,10 +50,10 @@ final class LiveSteps extends ReplaySteps {
     /** The steps that the code has given up, until the journal says so. */
     private final Set<Integer> withdrawn = new TreeSet<>();
 
-    /** The values that the code has published, and that the writer does not have yet. */
-    private final Map<String, Bytes> published = new HashMap<>();
+    private final PublishedValues published;
 
     private Execution execution;
+    private @Nullable FormerStepMatcher former;
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
     private boolean ahead;
 
@@ -62,7 +63,6 @@ final class LiveSteps extends ReplaySteps {
     private boolean stalled;
     private boolean warned;
     private long nextSlotNote;
-    private long valuesDue;
 
     /** The latest look at the journal, until this thread writes or waits. */
     private @Nullable RunView latest;
@@ -85,6 +85,7 @@ final class LiveSteps extends ReplaySteps {
         this.execution = execution;
         this.writer = writer;
         this.wakeup = wakeup;
+        this.published = new PublishedValues(writer, host, STATUS_DELAY);
         this.ahead = origin.token() == leader.token();
         this.nextSlotNote = host.nanoTime();
     }
@@ -124,8 +125,22 @@ final class LiveSteps extends ReplaySteps {
     }
 
     @Override
-    boolean atLevel2() {
-        return leader.level() >= 2;
+    int level() {
+        return leader.level();
+    }
+
+    @Override
+    @Nullable
+    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments) {
+        if (!execution.extras().mayRepeatAt(slot) || mode(slot) != Execution.Mode.CANCELLABLE) {
+            return null;
+        }
+        if (former == null) {
+            former = new FormerStepMatcher(
+                    Objects.requireNonNull(readState(tables -> tables.attachments.former.of(key))));
+        }
+        former.take(slot, kind, name, record(arguments), arguments).ifPresent(this::write);
+        return recorded(slot);
     }
 
     private WorkflowMonitor monitor() {
@@ -205,13 +220,9 @@ final class LiveSteps extends ReplaySteps {
             add(new JournalCommand.Schedule(slot, HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, -1, null));
             return true;
         }
-        // Compensations may pass the limit: they are no more than the steps that they undo.
-        boolean undoing = mode(slot) == Execution.Mode.SHIELDED;
-        if (slot >= (undoing ? 2 : 1) * JournalTables.SLOTS_MAX
-                || execution.bytes() >= (undoing ? JournalTables.COMPENSATIONS_MAX : JournalTables.BYTES_MAX)) {
-            throw park("the journal is full, with " + slot + " steps and " + execution.bytes()
-                    + " bytes; call continueAsNew before " + JournalTables.SLOTS_MAX + " steps or "
-                    + JournalTables.BYTES_MAX + " bytes");
+        String full = execution.lackOfRoom(slot, mode(slot) == Execution.Mode.SHIELDED);
+        if (full != null) {
+            throw park(full);
         }
         return false;
     }
@@ -249,8 +260,8 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
-        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && leader.level() >= 3;
-        if (!pure && !writer.held().isEmpty()) {
+        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && level() >= 3;
+        if (writer.beginsCompensations() || (!pure && !writer.held().isEmpty())) {
             write(new JournalCommand.Unchanged());
         }
         ActivityRun.Step step = new ActivityRun.Step(
@@ -299,7 +310,7 @@ final class LiveSteps extends ReplaySteps {
     @Override
     Slot await(int slot) {
         handOverValues();
-        if (writer.hasValues() && !Waits.left(host, valuesDue).isPositive()) {
+        if (published.overdue()) {
             // The outcome of an activity carries no values, and a series of short ones writes nothing else.
             write(new JournalCommand.Unchanged());
         }
@@ -350,9 +361,8 @@ final class LiveSteps extends ReplaySteps {
 
     /** Saves a look at the journal, which cannot matter before the only attempt ends or a notice comes. */
     private void awaitLoneAttempt(int slot) {
-        boolean lone =
-                open.size() == 1 && withdrawn.isEmpty() && execution.stall().isEmpty();
-        if (lone && running.contains(slot) && !writer.statusChanged()) {
+        boolean lone = open.size() == 1 && withdrawn.isEmpty();
+        if (lone && execution.stall().isEmpty() && running.contains(slot) && !writer.statusChanged()) {
             Duration limit = supervise();
             if (!running.isEmpty()) {
                 pause(limit);
@@ -453,10 +463,8 @@ final class LiveSteps extends ReplaySteps {
 
     /** Passes the published values on once the replay has ended, so that it never shows older ones again. */
     void handOverValues() {
-        if (!published.isEmpty() && !replaying()) {
-            valuesDue = writer.hasValues() ? valuesDue : Waits.deadline(host, STATUS_DELAY);
-            published.forEach(writer::publish);
-            published.clear();
+        if (!replaying()) {
+            published.handOver();
         }
     }
 

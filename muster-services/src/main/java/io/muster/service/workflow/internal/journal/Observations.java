@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the code of one replay has seen of its steps. It tells a retry which steps must run again. */
 final class Observations {
-    private static final int SEEN_MAX = 500;
 
     /** For each failed step, the number of steps that the code had made when it first saw the failure. */
     private final SortedMap<Integer, Integer> seenAt = new TreeMap<>();
@@ -26,27 +25,27 @@ final class Observations {
     private int lastFailure = -1;
     private int lastFailureSeenAt;
     private int lastEffect = -1;
-    private int firstOfLatestEffects;
-    private boolean awaitedSinceEffect = true;
+    private int firstCancelled = -1;
+    private int cancelledAt = -1;
 
     /** A cancellation by the code, with the numbers of earlier steps and of earlier cancellations. */
     private record Withdrawal(int calls, int number) {}
 
-    /** Notes the start of an activity or a child. Those that start with no wait between them count as one effect. */
+    /** Notes the start of an activity or a child.  */
     void started(int slot) {
-        firstOfLatestEffects = awaitedSinceEffect ? slot : firstOfLatestEffects;
-        awaitedSinceEffect = false;
+
         lastEffect = slot;
     }
 
     void awaited(int slot, Slot row, int calls) {
-        awaitedSinceEffect = true;
         if (row.phase() == Slot.Phase.OK) {
             sawSuccess(slot, row.kind());
             return;
         }
         if (row.phase() != Slot.Phase.CANCELLED) {
             sawFailure(slot, calls);
+        } else if (!row.result().withdrawn()) {
+            cancelled(slot, calls);
         }
         // A loop may poll for signals without end, and a retry keeps such a wait unless it is the failed step.
         if (row.kind() != HistoryEntry.Kind.SIGNAL) {
@@ -55,10 +54,7 @@ final class Observations {
     }
 
     private void sawSuccess(int slot, HistoryEntry.Kind kind) {
-        boolean effect = kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD;
-        if (effect && !succeeded.get(slot)) {
-            firstOfLatestEffects = Math.min(firstOfLatestEffects, slot);
-        } else if (kind == HistoryEntry.Kind.SIGNAL) {
+        if (kind == HistoryEntry.Kind.SIGNAL) {
             // The signal, and not an earlier failure, decides what the code does next.
             lastFailure = -1;
         }
@@ -69,6 +65,19 @@ final class Observations {
         lastFailure = slot;
         lastFailureSeenAt = calls;
         withdrawalsBefore.putIfAbsent(slot, withdrawals.size());
+    }
+
+    /** Notes that the cancellation of the execution has ended a step. */
+    void cancelled(int slot, int calls) {
+        if (cancelledAt < 0) {
+            firstCancelled = slot;
+            cancelledAt = calls;
+        }
+    }
+
+    /** Returns where a cancelled child continues for a retried parent: where it first saw a cancellation. */
+    Extras.@Nullable RetryPoint pointOfCancellation(int calls) {
+        return point(firstCancelled, cancelledAt < 0 ? calls : cancelledAt, Integer.MAX_VALUE);
     }
 
     /** Notes that a timer has won an {@code any}, which is then a wait that has timed out. */
@@ -83,25 +92,24 @@ final class Observations {
         withdrawals.putIfAbsent(slot, new Withdrawal(calls, withdrawals.size()));
     }
 
-    /** Returns the first slot that a compensation undoes which the code registers now. */
-    int undoneByNextCompensation() {
-        return firstOfLatestEffects;
-    }
-
     /**
      * Returns what a retry must know after the code has thrown, or null if that is too much to store. Without a step
      * among the causes, the latest failure is the cause unless the code has since begun another effect.
      */
-    Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls) {
-        if (seenAt.size() > SEEN_MAX) {
-            return null;
-        }
+    Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atLevel4) {
         int failed = causeSlot >= 0 ? causeSlot : lastEffect < lastFailureSeenAt ? lastFailure : -1;
         int seen = failed < 0 ? calls : seenAt.getOrDefault(failed, lastFailureSeenAt);
+        return point(failed, seen, atLevel4 ? Integer.MAX_VALUE : Extras.RetryPoint.LISTED_MAX);
+    }
+
+    private Extras.@Nullable RetryPoint point(int failed, int seen, int max) {
+        if (seenAt.size() > max) {
+            return null;
+        }
         SortedMap<Integer, Integer> all = new TreeMap<>(seenAt);
         int beforeFailure = withdrawalsBefore.getOrDefault(failed, withdrawals.size());
         withdrawals.descendingMap().forEach((slot, withdrawal) -> {
-            if (all.size() < SEEN_MAX) {
+            if (all.size() < max) {
                 // A cancellation takes no slot, so one that preceded the failure is counted with the step before it.
                 all.merge(slot, withdrawal.calls() - (withdrawal.number() < beforeFailure ? 1 : 0), Math::min);
             }
@@ -109,11 +117,6 @@ final class Observations {
         if (failed >= 0) {
             all.put(failed, seen);
         }
-        return new Extras.RetryPoint(
-                failed,
-                seen,
-                all.entrySet().stream()
-                        .map(each -> new Extras.Seen(each.getKey(), each.getValue()))
-                        .toList());
+        return all.size() > max ? null : Extras.RetryPoint.of(failed, seen, all);
     }
 }

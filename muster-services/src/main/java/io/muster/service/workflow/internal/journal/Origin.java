@@ -59,6 +59,12 @@ record Origin(
         return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next);
     }
 
+    /** Returns this run with the input that its parent passes now. */
+    Origin withOtherInput(Bytes input, long hash) {
+        Spec next = new Spec(spec.version(), spec.retention(), input);
+        return new Origin(serial, runId, generation, next, hash, started, begun, token, parent);
+    }
+
     Origin withInput(Bytes input, @Nullable Parent next) {
         Spec kept = new Spec(spec.version(), spec.retention(), input);
         return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);

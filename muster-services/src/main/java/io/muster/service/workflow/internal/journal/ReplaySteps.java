@@ -24,24 +24,17 @@ import org.jspecify.annotations.Nullable;
 abstract class ReplaySteps implements Steps {
     static final String CANCELLED_WHILE_PARKED = "it was cancelled while parked";
 
-    private static final String RESULTS_FILL_JOURNAL = "the results of parallel steps have filled the journal's "
-            + JournalTables.RESULTS_MAX + " bytes; its history shows the steps that lost their result or did not run."
-            + " Cancel the execution, and let the steps return references to large data";
-
     private final Run run;
     private final Bytes input;
     private final WorkflowType workflow;
     private final Map<String, String> context;
     private final Observations observations = new Observations();
+    private final UndoneSteps undone = new UndoneSteps();
     /** The step whose outcome no earlier replay has acted on. */
     private final int resumesAt;
 
     private boolean replaying;
     private Extras.@Nullable RetryPoint retryPoint;
-    /** The first slot that the running compensation undoes, and the first that any has undone by a step. */
-    private int undoing = Integer.MAX_VALUE;
-
-    private int undone = Integer.MAX_VALUE;
     private int next;
     /** The calls that have agreed with the journal. */
     private int matched;
@@ -66,8 +59,15 @@ abstract class ReplaySteps implements Steps {
     /** Returns the execution as this replay last saw it. */
     abstract Execution execution();
 
-    /** Returns whether the commands of level 2 may be added. */
-    abstract boolean atLevel2();
+    /** Returns the command level, which decides the commands that may be added. */
+    abstract int level();
+
+    final boolean atLevel2() {
+        return level() >= 2;
+    }
+
+    /** Lets a call without a row repeat a step from before a retry, if there is one. Returns its row then, or null. */
+    abstract @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments);
 
     /** Reports that changed code passes other arguments than the journal has. */
     abstract void warn(String difference);
@@ -174,12 +174,6 @@ abstract class ReplaySteps implements Steps {
                 : slot < shieldedAt ? Execution.Mode.DRAINING : Execution.Mode.SHIELDED;
     }
 
-    /** Returns whether a slot is before the cancellation that has cut off a parked run. */
-    private boolean beforeCut(int slot) {
-        Execution.Cut cut = execution().cut();
-        return cut != null && slot <= cut.slot();
-    }
-
     /** Takes the next slot, and returns its row or null. */
     private @Nullable Slot claim(HistoryEntry.Kind kind, String name) {
         check();
@@ -193,14 +187,15 @@ abstract class ReplaySteps implements Steps {
         Slot row = recorded(slot);
         if (row == null ? cancelledAt(slot, kind) : row.kind() == HistoryEntry.Kind.CANCEL && shieldedAt < 0) {
             matched = next;
+            observations.cancelled(slot, slot);
             throw new CancelledException();
         }
         replaying &= row != null || slot < length();
-        if (shieldedAt >= 0 && undoing < undone) {
-            undone = Math.min(undoing, shieldedAt);
-            compensating(new Extras.Compensations(shieldedAt, undone));
+        if (shieldedAt >= 0 && undone.madeStep()) {
+            compensating(undone.report(shieldedAt, level() >= 4));
         } else if (shieldedAt < 0 && (kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD)) {
             observations.started(slot);
+            undone.started(slot);
         }
         // Only an activity can be without a row while a later step has one, unless a retry has taken a step out.
         if (row == null
@@ -254,7 +249,10 @@ abstract class ReplaySteps implements Steps {
         if (type.checksArguments()) {
             compare(row, arguments, type::print);
         }
-        if ((row == null || !row.done()) && !beforeCut(next - 1)) {
+        if (row == null && !execution().beforeCut(next - 1)) {
+            row = repeat(next - 1, HistoryEntry.Kind.ACTIVITY, type.name(), arguments);
+        }
+        if ((row == null || !row.done()) && !execution().beforeCut(next - 1)) {
             requireQueues(type.options().queue());
             begin(next - 1, type, arguments, row);
         }
@@ -291,7 +289,7 @@ abstract class ReplaySteps implements Steps {
     public final int child(WorkflowType type, Bytes childInput) {
         Slot row = claim(HistoryEntry.Kind.CHILD, type.name());
         compare(row, childInput, type::print);
-        if (row == null) {
+        if (row == null && repeat(next - 1, HistoryEntry.Kind.CHILD, type.name(), childInput) == null) {
             String queue = type.options().queue();
             requireQueues(queue);
             add(new JournalCommand.StartChild(
@@ -321,13 +319,12 @@ abstract class ReplaySteps implements Steps {
 
     /** Waits for a step on behalf of the code. */
     private Slot observe(int slot) {
-        if (replaying) {
-            Slot known = recorded(slot);
-            replaying = known != null && known.done() && (slot != resumesAt || next < length());
-        }
+        Slot known = replaying ? recorded(slot) : null;
+        replaying = known != null && known.done() && (slot != resumesAt || next < length());
         Slot row = await(slot);
         if (shieldedAt < 0) {
             observations.awaited(slot, row, next);
+            undone.awaited(slot, row.phase() == Slot.Phase.OK);
         }
         return row;
     }
@@ -343,18 +340,18 @@ abstract class ReplaySteps implements Steps {
     }
 
     @Override
-    public final int latestEffect() {
-        return observations.undoneByNextCompensation();
+    public final int compensation(boolean ofNext) {
+        return ofNext ? undone.ofNext(next) : undone.ofLatest();
     }
 
     @Override
-    public final void undoing(int slot) {
-        undoing = slot;
+    public final void undoing(int number) {
+        undone.begins(number);
     }
 
     @Override
     public final void threw(int slot) {
-        retryPoint = observations.retryPoint(slot, next);
+        retryPoint = observations.retryPoint(slot, next, level() >= 4);
     }
 
     /** Returns what a retry must know, if the code has thrown. */
@@ -365,14 +362,14 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final Result join(int slot) {
         check();
-        if (beforeCut(slot) && recorded(slot) == null) {
+        if (execution().beforeCut(slot) && recorded(slot) == null) {
             // The activity had no outcome when its run was cancelled, and never gets one.
             return new Result(HistoryEntry.Outcome.CANCELLED, Bytes.EMPTY, null, 0, run.started(), false);
         }
         Slot row = observe(slot);
         // The code must not act on the failure of a step that has succeeded. Only compensations go on without it.
         if (row.lackedRoom() && mode(slot) != Execution.Mode.DRAINING) {
-            throw park(RESULTS_FILL_JOURNAL);
+            throw park(JournalTables.FULL_OF_RESULTS);
         }
         return row.result();
     }
@@ -398,9 +395,7 @@ abstract class ReplaySteps implements Steps {
             if (row.phase() != Slot.Phase.FAILED) {
                 return row.result();
             }
-            if (left != null && row.deadline() != 0) {
-                left = Duration.ofMillis(Math.max(0, row.deadline() - row.time()));
-            }
+            left = left != null && row.deadline() != 0 ? row.timeLeft() : left;
         }
     }
 
@@ -429,11 +424,14 @@ abstract class ReplaySteps implements Steps {
     public final void shield() {
         check();
         Execution.Cut cut = execution().cut();
+        if (retryPoint == null && level() >= 4) {
+            retryPoint = observations.pointOfCancellation(next);
+        }
         if (cut != null) {
             next = cut.slot() + 1;
         }
         shieldedAt = next;
-        compensating(new Extras.Compensations(shieldedAt, shieldedAt));
+        compensating(undone.report(shieldedAt, level() >= 4));
     }
 
     @Override
@@ -459,10 +457,16 @@ abstract class ReplaySteps implements Steps {
 
     @Override
     public final @Nullable String cancelInsteadOfParking() {
-        if (!cancelledWhileParked()
-                || shieldedAt >= 0
-                || (unwound && parked == null)
-                || (execution().cut() == null && mayHaveCompensated())) {
+        Extras.Compensations begun = execution().extras().compensations();
+        boolean stopped = shieldedAt < 0 && (!unwound || parked != null);
+        if (stopped && execution().forcedToCompensate() && begun != null && undone.hasAll(begun)) {
+            // The compensations go on in their slots, and so with their keys.
+            next = begun.firstSlot();
+            parked = null;
+            unwound = false;
+            return "cancelled";
+        }
+        if (!stopped || !cancelledWhileParked() || (execution().cut() == null && mayHaveCompensated())) {
             return null;
         }
         parked = null;
@@ -470,15 +474,11 @@ abstract class ReplaySteps implements Steps {
             cutAt(matched);
         }
         unwound = false;
-        Execution.Cut cut = Objects.requireNonNull(execution().cut());
-        return cut.from() == cut.slot()
-                ? "cancelled"
-                : "cancelled; the code no longer reaches slots " + cut.from() + " to " + (cut.slot() - 1)
-                        + ", so their effects were not compensated";
+        return Objects.requireNonNull(execution().cut()).describe();
     }
 
-    @Override
-    public final int calls() {
+    /** Returns the number of steps that the code has made, which is the slot of its next one. */
+    final int calls() {
         return next;
     }
 

@@ -33,6 +33,9 @@ final class RunChildren {
     }
 
     void ended(JournalCommand.ChildEnded child) {
+        if (run.tables.attachments.former.awaits(run.key)) {
+            formerEnded(child);
+        }
         Slot row = run.slot(child.slot());
         if (row != null && !row.done() && (!run.atLevel2() || row.awaits(child.child()))) {
             Slot.Phase phase = child.fault() == null ? Slot.Phase.OK : Slot.Phase.FAILED;
@@ -52,14 +55,52 @@ final class RunChildren {
             run.remove(child.slot());
             run.trimLength();
         }
-        if (!areRecalled()) {
+        proceedUnlessHeldBack();
+    }
+
+    /** A report that a child is lost does not identify it. */
+    private void formerEnded(JournalCommand.ChildEnded child) {
+        FormerSteps former = run.tables.attachments.former;
+        JournalCommand.Child known = child.child();
+        FormerSteps.Step step = known == null
+                ? former.awaited(run.key).stream()
+                        .filter(each -> each.slot() == child.slot())
+                        .findFirst()
+                        .orElse(null)
+                : former.find(run.key, new FormerSteps.Id(child.slot(), known.round()));
+        if (step != null) {
+            former.put(run.key, step.ended());
+        }
+        proceedUnlessHeldBack();
+    }
+
+    /** Asks the former children that may still run to report their ends. */
+    void askForFormer() {
+        for (FormerSteps.Step step : run.tables.attachments.former.awaited(run.key)) {
+            run.sendTo(
+                    step.child(),
+                    new JournalCommand.FindChild(
+                            step.child(),
+                            run.asParent(step.slot(), step.row()),
+                            0,
+                            step.row().phase() != Slot.Phase.FAILED));
+        }
+    }
+
+    /** Lets a reopened execution go on, unless it still waits for a former child or for its schedule. */
+    void proceedUnlessHeldBack() {
+        if (!holdBackRun()) {
             run.stall = "";
             run.proceed();
         }
     }
 
-    /** Returns whether a retry waits for the children that the execution had before. */
-    boolean areRecalled() {
+    /** Returns whether a retry waits for the children that the execution had before, or for its schedule. */
+    boolean holdBackRun() {
+        return run.extras.awaitsTurn() || run.tables.attachments.former.awaits(run.key) || areRecalled();
+    }
+
+    private boolean areRecalled() {
         return run.extras.round() > 0
                 && run.await == null
                 && run.state == WorkflowState.WAITING

@@ -9,6 +9,7 @@ import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.RecordedArguments;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,10 @@ final class RunEdit {
     /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
     boolean atLevel2() {
         return context.level() >= 2;
+    }
+
+    boolean atLevel4() {
+        return context.level() >= 4;
     }
 
     /** Returns the row as it is now. */
@@ -229,13 +234,24 @@ final class RunEdit {
     }
 
     RunKey childKey(int slot, Slot row) {
-        return new RunKey(row.name(), origin.stepKey(slot, row.round()));
+        return new RunKey(row.name(), Objects.requireNonNullElse(row.keptKey(), origin.stepKey(slot, row.round())));
+    }
+
+    void sendTo(RunKey other, JournalCommand command) {
+        context.send(context.locate(other.type(), other.key()), command);
+    }
+
+    /** Returns a step of this run as its child knows it. */
+    Origin.Parent asParent(int slot, Slot row) {
+        return new Origin.Parent(context.shard(), origin.serial(), slot, row.round());
     }
 
     void cancelChild(int slot, Slot row) {
         if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
             RunKey child = childKey(slot, row);
-            context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
+            // An operator may have cancelled the child too, and a second cancellation would end its cleanup.
+            boolean first = atLevel4() && row.mark() != Slot.Mark.CANCEL_SENT;
+            sendTo(child, first ? new JournalCommand.CancelOnce(child) : new JournalCommand.Cancel(child));
             if (atLevel2()) {
                 move(slot, row.marked(Slot.Mark.CANCEL_SENT), row.phase(), row.value(), row.fault());
             }

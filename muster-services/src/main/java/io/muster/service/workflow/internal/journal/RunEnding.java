@@ -107,7 +107,7 @@ final class RunEnding {
         List<String> unread = run.signals.names();
         run.unreadAtEnd = run.atLevel2() ? run.signals.oldest(UNREAD_BYTES_MAX) : List.of();
         run.signals.clear();
-        endRun();
+        endRun(run.atLevel4() && end != WorkflowState.COMPLETED);
         run.state = end;
         run.result = value;
         long deadline = run.extras.given().deadline();
@@ -131,18 +131,21 @@ final class RunEnding {
         run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread));
     }
 
-    /** Removes what is stored under the serial of the run, besides its slots. */
-    private void endRun() {
+    /** Removes what is stored under the serial of the run, besides its slots and what a retry could use. */
+    private void endRun(boolean retriable) {
         run.tables.timers.cancel(run.at(JournalTables.DELAY));
         run.tables.timers.cancel(run.at(JournalTables.DEADLINE));
-        run.tables.attachments.removeCheckpoints(run.origin.serial());
+        if (!retriable) {
+            run.tables.attachments.removeCheckpoints(run.origin.serial());
+            run.tables.attachments.former.clear(run.key);
+        }
     }
 
     void continueAsNew(Origin.Spec spec) {
         endOpenSteps();
         keepFirstInput();
         run.truncate(0);
-        endRun();
+        endRun(false);
         run.origin = new Origin(
                 run.tables.serials.next(),
                 run.origin.runId(),

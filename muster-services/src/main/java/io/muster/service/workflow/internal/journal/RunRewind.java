@@ -1,13 +1,12 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,30 +20,12 @@ final class RunRewind {
     private static final long REPLACED_BYTES_MAX = 1 << 20;
     private static final int REPLACED_VALUE_MAX = 4 << 10;
 
+    private static final String FORMER_CHILDREN = "the end of the children that it had before the retry";
+
     private final RunEdit run;
 
     RunRewind(RunEdit run) {
         this.run = run;
-    }
-
-    /** Returns why an execution cannot be retried from a slot or, for -1, from its failed step; or null. */
-    static @Nullable String refusesRetry(JournalTables.Copy copy, int slot) {
-        Execution run = copy.execution();
-        if (run.state() != WorkflowState.FAILED && run.state() != WorkflowState.PARKED) {
-            return "is " + run.state() + ", and only a failed or parked execution can be retried"
-                    + (run.state().closed() ? ": restart it instead" : "");
-        }
-        if (run.runInput() == null || (run.length() > 0 && copy.slots().isEmpty())) {
-            return "no longer has its input or its journal, because it closed at command level 1 or its shard became"
-                    + " full: delete it, and start it again";
-        }
-        if (run.state() == WorkflowState.PARKED && run.undoes() && slot >= 0) {
-            return "is parked in its compensations: retry it without a step to finish them, and then choose a step";
-        }
-        int steps = run.ownSteps();
-        return slot >= steps
-                ? "has " + steps + " steps before its compensations, so it cannot be retried from slot " + slot
-                : null;
     }
 
     static @Nullable String refusesRestart(Execution run) {
@@ -54,116 +35,77 @@ final class RunRewind {
         return run.startedWith() == null ? "no longer has its first input: delete it, and start it again" : null;
     }
 
-    /** Takes out the steps that must run again. Returns false, and changes nothing, if a resumption does the same. */
-    boolean retry(int chosen) {
+    /** Takes out the steps that the code must make again. */
+    void retry(RetryPlan plan) {
         Execution was = run.row();
-        Extras.RetryPoint point = Objects.requireNonNullElseGet(run.extras.retryPoint(), () -> guess(was));
-        if (run.state == WorkflowState.PARKED && chosen < 0 && (was.undoes() || point.failedSlot() < 0)) {
-            return false;
-        }
-        Extras.Compensations undone = run.extras.compensations();
-        int cutAt = Math.min(chosen >= 0 ? chosen : point.calls(), undone == null ? run.length : undone.undoneFrom());
-        List<Integer> again = stepsToRepeat(point, cutAt);
+        List<Integer> again = plan.takenOut();
         for (int slot : again.reversed()) {
             Slot row = run.slot(slot);
             if (row != null
                     && row.kind() == HistoryEntry.Kind.SIGNAL
                     && row.phase() == Slot.Phase.OK
-                    && slot != chosen) {
+                    && slot != plan.chosen()) {
                 run.signals.putBack(row.name(), row.value());
             }
         }
         SortedMap<Integer, Slot> children = new TreeMap<>();
         for (int slot : again) {
             Slot row = run.slot(slot);
-            if (slot < cutAt && row != null && row.kind() == HistoryEntry.Kind.CHILD) {
+            if (!run.atLevel4() && slot < plan.cutAt() && row != null && row.kind() == HistoryEntry.Kind.CHILD) {
                 children.put(slot, row);
             }
         }
-        SortedMap<Integer, Integer> inFlight = inFlight(chosen >= 0 ? chosen : point.calls());
+        if (run.atLevel4()) {
+            keep(plan.unreached());
+            plan.effectsTakenOut().forEach(step -> run.tables.attachments.former.put(run.key, step));
+        }
         replace(again, was);
         run.origin = run.origin.withInput(Objects.requireNonNull(was.runInput()), run.origin.parent());
         run.firstInput = run.origin.generation() == 0 ? null : run.firstInput;
-        begin(inFlight);
+        begin(plan.inFlight(run.atLevel4()), run.atLevel4() ? plan.tail() : null);
         children.forEach(this::recall);
-        return true;
     }
 
-    /** A parked execution's activity without a row may have had its effect, so it keeps its key. */
-    private SortedMap<Integer, Integer> inFlight(int before) {
-        SortedMap<Integer, Integer> rounds = new TreeMap<>();
-        for (int slot = 0; run.state == WorkflowState.PARKED && slot < before; slot++) {
-            if (run.slot(slot) == null) {
-                rounds.put(slot, run.extras.roundOf(slot));
-            }
+    /** Lets a closed child continue for a retried parent, which may pass another input. */
+    void continueChild(JournalTables.Copy copy, JournalCommand.ContinueChild call, boolean otherInput) {
+        run.origin = run.origin.withParent(call.parent());
+        if (otherInput && run.origin.generation() > 0) {
+            // The steps of its first run are no longer known.
+            restart(0);
+        } else {
+            retry(RetryPlan.ofChild(copy, otherInput));
         }
-        return rounds;
-    }
-
-    private List<Integer> stepsToRepeat(Extras.RetryPoint point, int cutAt) {
-        Map<Integer, Integer> seenAt = new HashMap<>();
-        point.seen().forEach(seen -> seenAt.put(seen.slot(), seen.calls()));
-        List<Integer> again = new ArrayList<>();
-        for (int slot = 0; slot < run.length; slot++) {
-            Slot row = run.slot(slot);
-            Integer seen = seenAt.get(slot);
-            boolean withdrawn = seen != null && withdrawn(row);
-            // A cancellation stands only if the replay repeats it, and a handled failure always does.
-            boolean actedOn = seen != null && seen < (withdrawn ? cutAt : Math.max(point.calls(), cutAt));
-            if (slot >= cutAt || (!actedOn && (slot == point.failedSlot() || withdrawn || failed(row)))) {
-                again.add(slot);
-            }
+        if (otherInput) {
+            run.origin = run.origin.withOtherInput(call.input(), call.inputHash());
         }
-        return again;
     }
 
-    private static boolean withdrawn(@Nullable Slot row) {
-        return row != null
-                && row.phase() != Slot.Phase.OK
-                && (row.mark() == Slot.Mark.WITHDRAWN || row.mark() == Slot.Mark.CANCEL_SENT);
+    private void keep(List<FormerSteps.Step> former) {
+        run.tables.attachments.former.clear(run.key);
+        former.forEach(step -> run.tables.attachments.former.put(run.key, step));
     }
 
-    /**
-     * Asks how a child has ended, because it may have completed after its parent gave it up. The code continues when
-     * all such children have answered.
-     */
+    /** Below command level 4, asks how a child has ended. It may have completed after its parent gave it up. */
     private void recall(int slot, Slot row) {
         run.move(slot, row.marked(Slot.Mark.RECALLED), Slot.Phase.PENDING, Bytes.EMPTY, null);
         RunKey child = run.childKey(slot, row);
-        Origin.Parent parent = new Origin.Parent(run.context.shard(), run.origin.serial(), slot, row.round());
-        run.context.send(
-                run.context.locate(child.type(), child.key()),
-                new JournalCommand.FindChild(child, parent, row.inputHash(), false));
+        run.sendTo(child, new JournalCommand.FindChild(child, run.asParent(slot, row), row.inputHash(), false));
+        holdBack(FORMER_CHILDREN);
+    }
+
+    private void holdBack(String reason) {
         run.state = WorkflowState.WAITING;
-        run.stall = "the end of the children that it had before the retry";
-    }
-
-    /** Without a record of what the code has seen, only a failure of the last step certainly had no consequences. */
-    private Extras.RetryPoint guess(Execution was) {
-        int steps = was.ownSteps();
-        Slot last = run.slot(steps - 1);
-        boolean failed = run.state == WorkflowState.FAILED && last != null && last.phase() == Slot.Phase.FAILED;
-        List<Extras.Seen> seen = IntStream.range(0, steps)
-                .filter(slot -> run.slot(slot) != null
-                        && run.tables.slots.require(run.at(slot)).phase() == Slot.Phase.FAILED)
-                .mapToObj(slot -> new Extras.Seen(slot, slot + 1))
-                .toList();
-        return new Extras.RetryPoint(failed ? steps - 1 : -1, steps, seen);
-    }
-
-    /** Returns whether a step has failed or was given up at the end, and not by a decision of the code. */
-    private static boolean failed(@Nullable Slot row) {
-        if (row == null || row.kind() == HistoryEntry.Kind.CANCEL || row.kind() == HistoryEntry.Kind.SIGNAL) {
-            return false;
-        }
-        return row.phase() == Slot.Phase.FAILED
-                || (row.phase() == Slot.Phase.CANCELLED && row.mark() != Slot.Mark.WITHDRAWN);
+        run.stall = reason;
     }
 
     /** Begins a new run with the first input; {@code version} is 0 to keep that of the execution. */
     void restart(int version) {
         Execution was = run.row();
+        List<FormerSteps.Step> children = run.atLevel4() ? childrenThatMayRun(was) : List.of();
         replace(IntStream.range(0, run.length).boxed().toList(), was);
+        if (run.atLevel4()) {
+            run.tables.attachments.removeCheckpoints(was.serial());
+        }
         Attachments.Annex annex = run.tables.attachments.annex(run.key);
         if (run.state.closed()) {
             run.signals.clear();
@@ -201,7 +143,26 @@ final class RunRewind {
                         given.schedule()),
                 run.extras.round());
         run.status = "";
-        begin(Collections.emptySortedMap());
+        keep(children);
+        begin(Collections.emptySortedMap(), null);
+    }
+
+    private List<FormerSteps.Step> childrenThatMayRun(Execution was) {
+        List<FormerSteps.Step> children = new ArrayList<>();
+        run.tables
+                .attachments
+                .former
+                .awaited(run.key)
+                .forEach(step -> children.add(FormerSteps.Step.onlyAwaited(step.slot(), step.row(), step.key())));
+        for (int slot = 0; slot < run.length; slot++) {
+            Slot row = run.slot(slot);
+            if (row != null
+                    && row.kind() == HistoryEntry.Kind.CHILD
+                    && (!row.done() || row.phase() == Slot.Phase.CANCELLED)) {
+                children.add(FormerSteps.Step.onlyAwaited(slot, row, was.stepKey(slot, row)));
+            }
+        }
+        return children;
     }
 
     /** Moves steps from the journal to the history of replaced ones. */
@@ -235,14 +196,17 @@ final class RunRewind {
                 new Attachments.Annex(annex.published(), List.copyOf(replaced.subList(first, replaced.size()))));
     }
 
-    private void begin(SortedMap<Integer, Integer> earlierRounds) {
+    private void begin(SortedMap<Integer, Integer> earlierRounds, Extras.@Nullable Tail tail) {
+        boolean wasClosed = run.state.closed();
         long deadline = run.extras.given().deadline();
         run.extras = new Extras(
                 run.extras.given().withDeadline(deadline > run.now ? deadline : 0),
                 run.extras.round() + 1,
                 earlierRounds,
                 null,
-                null);
+                null,
+                tail,
+                false);
         run.scheduleDeadline();
         run.cancel = Execution.Cancel.NONE;
         run.state = WorkflowState.RUNNING;
@@ -257,5 +221,16 @@ final class RunRewind {
         run.retry = -1;
         run.lastWait = 0;
         run.wake = true;
+        if (run.tables.attachments.former.awaits(run.key)) {
+            new RunChildren(run).askForFormer();
+            holdBack(FORMER_CHILDREN);
+        }
+        ScheduleRef schedule = run.extras.given().schedule();
+        // A parked occurrence has kept its turn.
+        if (run.atLevel4() && schedule != null && wasClosed) {
+            run.extras = run.extras.withTurn(new ScheduleRef(schedule.shard(), schedule.name(), true), true);
+            schedule.requestTurn(run.key.type(), run.key.key(), run.extras.round(), run.context);
+            holdBack("its turn in the schedule '" + schedule.name() + "'");
+        }
     }
 }

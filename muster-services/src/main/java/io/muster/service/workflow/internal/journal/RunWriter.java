@@ -18,6 +18,7 @@ final class RunWriter {
     private volatile Extras.@Nullable Compensations compensations;
     private volatile Extras.@Nullable RetryPoint retryPoint;
     private volatile boolean journalFull;
+    private volatile boolean storedCompensating;
     private volatile String status;
     private volatile String storedStatus;
     private volatile ShardLeader.@Nullable Permit permit;
@@ -34,6 +35,7 @@ final class RunWriter {
         this.status = run.status();
         this.storedStatus = run.status();
         this.permit = permit;
+        this.storedCompensating = run.compensating();
         this.journalFull = leader.level() >= 2 && run.bytes() >= JournalTables.RESULTS_MAX;
     }
 
@@ -49,6 +51,14 @@ final class RunWriter {
     void compensating(Extras.Compensations value) {
         journalFull &= compensations != null;
         compensations = value;
+    }
+
+    /**
+     * Returns whether the log must learn that the compensations begin, before one has an effect. Otherwise a
+     * cancellation after a crash could make that compensation again in another slot, with another key.
+     */
+    boolean beginsCompensations() {
+        return compensations != null && !storedCompensating && leader.level() >= 2;
     }
 
     void endsAt(Extras.@Nullable RetryPoint point) {
@@ -80,8 +90,12 @@ final class RunWriter {
     /** Returns whether the run was still open. */
     boolean write(JournalCommand.Progress progress) throws InterruptedException {
         String text = status;
+        boolean compensating = compensations != null;
         JournalReply reply = send(text.equals(storedStatus) ? null : text, progress);
         storedStatus = text;
+        if (compensating) {
+            storedCompensating = true;
+        }
         if (progress instanceof JournalCommand.Attempted
                 || (progress instanceof JournalCommand.Note note
                         && !note.stall().isEmpty())) {

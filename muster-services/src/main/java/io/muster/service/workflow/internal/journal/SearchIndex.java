@@ -119,6 +119,15 @@ final class SearchIndex {
         return found.stream().sorted().limit(max).map(Item::key).toList();
     }
 
+    /** Returns whether the filters of a search select an execution. */
+    static boolean selects(WorkflowSearch search, Item item, WorkflowState state) {
+        return (search.type() == null || search.type().equals(item.key().type()))
+                && (search.state() == null || search.state() == state)
+                && item.started() >= SearchPages.millis(search.since(), 0)
+                && item.started() < SearchPages.millis(search.before(), Long.MAX_VALUE)
+                && item.attributes().entrySet().containsAll(search.attributes().entrySet());
+    }
+
     List<WorkflowSearch.Count> counts() {
         return bucketsOf(ALL).entrySet().stream()
                 .map(each -> new WorkflowSearch.Count(

@@ -137,6 +137,17 @@ record Slot(
         return trace == null ? 0 : trace.round();
     }
 
+    /** Returns the key that this step has kept through a retry, or null. */
+    @Nullable
+    String keptKey() {
+        return trace == null ? null : trace.key();
+    }
+
+    /** Returns whether this is an activity or a child. Only those have keys. */
+    boolean hasEffect() {
+        return kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD;
+    }
+
     Slot traced(StepTrace next) {
         return new Slot(
                 kind, name, phase, value, fault, attempts, forgiven, time, token, arguments, deadline, mark, next);
@@ -145,6 +156,11 @@ record Slot(
     /** Returns the time that the attempts and delays have taken since the start or the resumption of this activity. */
     Duration elapsed() {
         return Duration.ofMillis(trace == null || trace.started() == 0 ? 0 : time - trace.started() - trace.queued());
+    }
+
+    /** Returns how long a wait for a signal could still have lasted. */
+    Duration timeLeft() {
+        return Duration.ofMillis(Math.max(0, deadline - time));
     }
 
     Slot resumed() {
@@ -172,6 +188,23 @@ record Slot(
     Slot moved(Phase to, Bytes outcome, @Nullable Fault failure, long now, long leader) {
         return new Slot(
                 kind, name, to, outcome, failure, attempts, forgiven, now, leader, arguments, deadline, mark, trace);
+    }
+
+    Slot withOutcomeOf(Slot other) {
+        return new Slot(
+                kind,
+                name,
+                other.phase,
+                other.value,
+                other.fault,
+                other.attempts,
+                0,
+                time,
+                token,
+                arguments,
+                deadline,
+                null,
+                trace);
     }
 
     /** Returns this row with only those details that a replay depends on. */

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param round the number of retries and restarts before the step was made
  * @param earlier the failed attempts before the latest attempt, or null
  * @param queued the time that it has waited for slots since {@code started}
+ * @param key the key that the step has kept through a retry, or null if it follows from its slot and its round
  */
 record StepTrace(
         long started,
         @Added(level = 2) @Nullable String node,
         @Added(level = 2) int round,
         @Added(level = 2) @Nullable Failures earlier,
-        @Added(level = 2) long queued) {
+        @Added(level = 2) long queued,
+        @Added(level = 4) @Nullable String key) {
     private static final int FAILURES_MAX = 9;
 
     record Failures(List<Failure> attempts) {}
@@ -29,11 +31,11 @@ record StepTrace(
     record Failure(int attempt, long time, String node, Fault fault) {}
 
     StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
-        this(started, node, round, earlier, 0);
+        this(started, node, round, earlier, 0, null);
     }
 
     StepTrace waited(long millis) {
-        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis);
+        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis, key);
     }
 
     List<Failure> failures() {
@@ -58,19 +60,20 @@ record StepTrace(
                 timing == null ? null : timing.node(),
                 round,
                 kept.isEmpty() ? null : new Failures(List.copyOf(kept)),
-                queued);
+                queued,
+                key);
     }
 
     StepTrace resumed() {
-        return new StepTrace(0, node, round, earlier);
+        return new StepTrace(0, node, round, earlier, 0, key);
     }
 
     StepTrace abridged() {
-        return new StepTrace(started, node, round, null, queued);
+        return new StepTrace(started, node, round, null, queued, key);
     }
 
     long weight() {
-        long weight = 0;
+        long weight = key == null ? 0 : 50L + key.length();
         for (Failure failure : failures()) {
             weight += 200 + failure.fault().message().length() + failure.fault().detailWeight();
         }

@@ -46,6 +46,7 @@ final class Transition {
             case JournalCommand.Enqueue step -> run.tickets().enqueue(step);
             case JournalCommand.LeaveQueues all -> run.tickets().releaseSteps();
             case JournalCommand.StartChild child -> children.start(child);
+            case JournalCommand.Repeat step -> repeat(step);
             case JournalCommand.Wait wait -> waitFor(wait);
             case JournalCommand.Note note -> note(note.stall());
             case JournalCommand.Queued queued -> run.stall = queued.stall();
@@ -97,9 +98,8 @@ final class Transition {
         }
         Extras.Compensations known = run.extras.compensations();
         Extras.Compensations told = run.compensating ? remarks.compensations() : null;
-        // A replay tells of its compensations one by one, also of those that an earlier replay has made.
-        boolean further = told != null && (known == null || told.undoneFrom() < known.undoneFrom());
-        run.extras = run.extras.with(further ? told : known, remarks.retryPoint());
+        Extras.Compensations all = known == null ? told : told == null ? known : known.and(told);
+        run.extras = run.extras.with(all, remarks.retryPoint());
     }
 
     private void heartbeat(JournalCommand.Heartbeat beat) {
@@ -236,6 +236,35 @@ final class Transition {
         }
     }
 
+    /** Gives a step the key of a former one, and its outcome if that stands. */
+    private void repeat(JournalCommand.Repeat step) {
+        int slot = step.slot();
+        FormerSteps.Step former =
+                run.slot(slot) == null ? run.tables.attachments.former.take(run.key, step.former()) : null;
+        if (former == null) {
+            return;
+        }
+        Slot was = former.row();
+        boolean same = former.hasArguments(step.arguments());
+        boolean stands = same && former.use() == FormerSteps.Use.OUTCOME;
+        Slot row = run.pending(was.kind(), was.name(), Bytes.EMPTY, step.arguments(), 0)
+                .traced(new StepTrace(stands ? run.now : 0, null, run.extras.round(), null, 0, former.key()));
+        if (stands) {
+            run.put(slot, row.withOutcomeOf(was));
+        } else if (was.kind() == HistoryEntry.Kind.CHILD) {
+            run.put(slot, row);
+            run.sendTo(
+                    former.child(),
+                    new JournalCommand.ContinueChild(
+                            former.child(), run.asParent(slot, row), step.input(), row.inputHash()));
+        } else {
+            run.move(slot, row, Slot.Phase.DUE, Bytes.EMPTY, null);
+            if (same && former.checkpoint() != null) {
+                run.tables.attachments.checkpoints.put(run.at(slot), former.checkpoint());
+            }
+        }
+    }
+
     private void setAside(JournalCommand.SetAside signal) {
         Slot row = run.slot(signal.slot());
         if (row != null && row.phase() == Slot.Phase.OK) {
@@ -329,6 +358,10 @@ final class Transition {
         } else if (run.atLevel2() && run.state == WorkflowState.PARKED && !run.compensating && run.retry < 0) {
             run.cancel = Execution.Cancel.REQUESTED;
             resume();
+        } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.retry < 0) {
+            // The code may have stopped on its way to the compensations that have begun.
+            run.cancel = Execution.Cancel.FORCED;
+            resume();
         } else if (run.cancel == Execution.Cancel.NONE) {
             run.cancel = Execution.Cancel.REQUESTED;
             cancelWait();
@@ -336,6 +369,12 @@ final class Transition {
             run.context.wakeWorker(new Notice.CancelledAgain(run.key));
             run.cancel = Execution.Cancel.REQUESTED;
             cancelWait();
+        }
+    }
+
+    void cancelOnce() {
+        if (run.cancel == Execution.Cancel.NONE || run.state == WorkflowState.PARKED) {
+            cancel();
         }
     }
 
@@ -386,7 +425,7 @@ final class Transition {
         if (row.kind() == HistoryEntry.Kind.ACTIVITY) {
             run.move(slot, row, Slot.Phase.DUE, Bytes.EMPTY, row.fault());
             run.await = run.await != null && run.await.slot() == slot ? null : run.await;
-            if (!children.areRecalled()) {
+            if (!children.holdBackRun()) {
                 run.proceed();
             }
         } else {

@@ -8,6 +8,7 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.job.internal.JobClient;
+import io.muster.service.job.internal.schedule.ScheduleCommand;
 import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.job.internal.schedule.ScheduleState;
 import io.muster.service.job.internal.schedule.StoredScheduleClient;
@@ -58,7 +59,16 @@ public final class WorkflowModule implements ServiceModule {
                         JournalState.PART,
                         target,
                         new JournalCommand.Granted(context.shard().number(), grants))),
-                ScheduleState.part(WorkflowModule::startOccurrence));
+                ScheduleState.part(WorkflowModule::startOccurrence, WorkflowModule::continueOccurrence));
+    }
+
+    private static void continueOccurrence(
+            PartContext<?> context, ScheduleCommand.RequestTurn request, ScheduleRef schedule) {
+        RunKey key = new RunKey(request.type(), request.key());
+        context.send(
+                JournalState.PART,
+                context.locate(key.type(), key.key()),
+                new JournalCommand.Turn(key, request.round(), schedule));
     }
 
     private static void startOccurrence(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule) {

@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +42,7 @@ class RepairTest extends JournalFixture {
     }
 
     @Test
-    void aRetryRunsTheFailedStepUnderANewKeyAndNoEarlierOne() throws Exception {
+    void aRetryRunsTheFailedStepUnderItsKeyAndNoEarlierOne() throws Exception {
         WorkflowHandle<String> run = failed("order", (wf, work) -> {
             work.a("charge");
             callPartner(work);
@@ -53,7 +52,7 @@ class RepairTest extends JournalFixture {
         assertEquals("notify", run.join(LIMIT));
         assertEquals(List.of("charge", "try1", "try2", "try3", "try1", "notify"), effects);
         assertEquals(keys.get(1), keys.get(3));
-        assertNotEquals(keys.get(3), keys.get(4));
+        assertEquals(keys.get(3), keys.get(4));
 
         WorkflowDetails.Step replaced = run.details().steps().getFirst();
         assertEquals(
@@ -167,7 +166,7 @@ class RepairTest extends JournalFixture {
     }
 
     @Test
-    void aFailedChildRunsAgainUnderANewKeyBesideItsSibling() throws Exception {
+    void aFailedChildContinuesBesideItsSibling() throws Exception {
         scripts.put("risky", (wf, work) -> {
             callPartner(work);
             return "shipped";
