@@ -7,6 +7,12 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.Extras;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import org.jspecify.annotations.Nullable;
 
 /** Replays a copy of a journal without effects, up to the first step that would need one. */

@@ -5,6 +5,9 @@ import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.internal.Refusals;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.Base64;
 import java.util.Objects;
 

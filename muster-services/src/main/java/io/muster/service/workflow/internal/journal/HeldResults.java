@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

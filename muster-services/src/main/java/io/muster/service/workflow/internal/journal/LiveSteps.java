@@ -15,6 +15,16 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.Attachments;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.Extras;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Origin;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,6 +61,7 @@ final class LiveSteps extends ReplaySteps {
     private final Set<Integer> withdrawn = new TreeSet<>();
 
     private final PublishedValues published;
+    private final SlotWaitNote slotWait;
 
     private Execution execution;
     private @Nullable FormerStepMatcher former;
@@ -62,7 +73,6 @@ final class LiveSteps extends ReplaySteps {
 
     private boolean stalled;
     private boolean warned;
-    private long nextSlotNote;
 
     /** The latest look at the journal, until this thread writes or waits. */
     private @Nullable RunView latest;
@@ -87,7 +97,7 @@ final class LiveSteps extends ReplaySteps {
         this.wakeup = wakeup;
         this.published = new PublishedValues(writer, host, STATUS_DELAY);
         this.ahead = origin.token() == leader.token();
-        this.nextSlotNote = host.nanoTime();
+        this.slotWait = new SlotWaitNote(host, monitor(), leader.node().id());
     }
 
     /**
@@ -338,7 +348,9 @@ final class LiveSteps extends ReplaySteps {
             if (enqueued) {
                 continue;
             }
-            noteWaitForSlot();
+            if (atLevel2()) {
+                slotWait.update(running, execution.stall()).ifPresent(this::write);
+            }
             boolean idle = execution.state() == WorkflowState.WAITING;
             Execution.Await wanted = new Execution.Await(slot, mode(slot));
             if (row == null && !running.contains(slot)) {
@@ -382,21 +394,6 @@ final class LiveSteps extends ReplaySteps {
                 start(slot, row);
             }
         });
-    }
-
-    /** Every outcome clears the note, so it is written at most once a second. */
-    private void noteWaitForSlot() {
-        if (!atLevel2() || Waits.left(host, nextSlotNote).isPositive()) {
-            return;
-        }
-        nextSlotNote = Waits.deadline(host, Driver.IDLE);
-        boolean waiting = running.waitForSlot();
-        if (waiting ? execution.stall().isEmpty() : !execution.stall().isEmpty()) {
-            String text = monitor().slots().describeWait(leader.node().id());
-            if (waiting || execution.stall().equals(text)) {
-                write(new JournalCommand.Queued(waiting ? text : ""));
-            }
-        }
     }
 
     private void linger(Duration left) {

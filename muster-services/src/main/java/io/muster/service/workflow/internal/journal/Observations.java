@@ -1,6 +1,8 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.internal.journal.state.Extras;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -80,10 +82,11 @@ final class Observations {
         return point(firstCancelled, cancelledAt < 0 ? calls : cancelledAt, Integer.MAX_VALUE);
     }
 
-    /** Notes that a timer has won an {@code any}, which is then a wait that has timed out. */
-    void timedOut(int timer, int any) {
-        if (!succeeded.get(timer)) {
-            sawFailure(timer, any);
+    /** Notes the winner of an {@code any}. If that is a timer, the {@code any} is a wait that has timed out. */
+    void won(int slot, @Nullable Slot row, int any) {
+        boolean timer = row != null && row.kind() == HistoryEntry.Kind.TIMER && row.phase() == Slot.Phase.OK;
+        if (timer && !succeeded.get(slot)) {
+            sawFailure(slot, any);
         }
     }
 

@@ -12,6 +12,13 @@ import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.Extras;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Origin;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -169,9 +176,7 @@ abstract class ReplaySteps implements Steps {
     }
 
     final Execution.Mode mode(int slot) {
-        return shieldedAt < 0
-                ? Execution.Mode.CANCELLABLE
-                : slot < shieldedAt ? Execution.Mode.DRAINING : Execution.Mode.SHIELDED;
+        return Execution.Mode.of(slot, shieldedAt);
     }
 
     /** Takes the next slot, and returns its row or null. */
@@ -405,10 +410,7 @@ abstract class ReplaySteps implements Steps {
         Result result = join(slot);
         if (result.outcome() == HistoryEntry.Outcome.OK && shieldedAt < 0) {
             int winner = Payloads.slots(result.value())[0];
-            Slot row = recorded(winner);
-            if (row != null && row.kind() == HistoryEntry.Kind.TIMER && row.phase() == Slot.Phase.OK) {
-                observations.timedOut(winner, slot);
-            }
+            observations.won(winner, recorded(winner), slot);
         }
         return result;
     }

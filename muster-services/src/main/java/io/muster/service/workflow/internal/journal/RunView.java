@@ -1,5 +1,8 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.internal.journal.state.Extras;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

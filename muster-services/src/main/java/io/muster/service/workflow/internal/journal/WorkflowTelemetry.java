@@ -5,6 +5,8 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
 import java.util.Locale;

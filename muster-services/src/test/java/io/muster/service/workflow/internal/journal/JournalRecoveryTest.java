@@ -10,6 +10,14 @@ import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.journal.state.ClosedStore;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Origin;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

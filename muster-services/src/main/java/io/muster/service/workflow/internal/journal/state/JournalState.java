@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Timers;
@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
-final class JournalState implements PartLogic<JournalCommand, JournalReply>, TicketTable.Owner {
+public final class JournalState implements PartLogic<JournalCommand, JournalReply>, TicketTable.Owner {
     /** The part as clients and workers name it. The shards declare {@link #part} with their node's store. */
-    static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
+    public static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
 
     private static final int DROPS_PER_ENTRY = 64;
     private static final String TOO_MANY_FORMER_STEPS =
@@ -42,12 +42,14 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply>, Tic
         tables = new JournalTables(declared, store);
     }
 
-    static ShardPart<JournalState, JournalCommand, JournalReply> part(ClosedStore store) {
+    /** Returns the part of a node's shards that has the workflows. */
+    public static ShardPart<JournalState, JournalCommand, JournalReply> part(ClosedStore store) {
         return ShardPart.of(
                 "workflow", JournalCommand.class, JournalReply.class, declared -> new JournalState(declared, store));
     }
 
-    JournalTables tables() {
+    /** Returns the tables. Only apply may change them. */
+    public JournalTables tables() {
         return tables;
     }
 

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
@@ -31,7 +31,7 @@ public final class ClosedStore {
     private volatile boolean suspect;
 
     /** Creates a store that uses the heap. */
-    ClosedStore() {
+    public ClosedStore() {
         directory = null;
         provider = null;
         allowance = Optional.empty();
@@ -69,7 +69,7 @@ public final class ClosedStore {
     }
 
     /** Returns the allowance that this node writes to the shards that it leads; empty leaves theirs unchanged. */
-    Optional<Long> allowance() {
+    public Optional<Long> allowance() {
         return allowance;
     }
 

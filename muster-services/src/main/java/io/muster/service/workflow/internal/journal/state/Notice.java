@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What apply tells the leader's worker. */
-sealed interface Notice {
+public sealed interface Notice {
     /** A run can go on, or was terminated. */
     record Ready(long serial) implements Notice {}
 
+    /** An execution has been created. */
     record Started(String type) implements Notice {}
 
     /** An execution has ended; {@code unread} has the name of each signal that it never read. */

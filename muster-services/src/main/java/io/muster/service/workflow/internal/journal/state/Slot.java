@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param mark what else a later command must know of the step, or null
  * @param trace when and where it has run, or null
  */
-record Slot(
+public record Slot(
         HistoryEntry.Kind kind,
         String name,
         Phase phase,
@@ -43,9 +43,10 @@ record Slot(
         @Added(level = 2) @Nullable Mark mark,
         @Added(level = 2) @Nullable StepTrace trace) {
     /** The type of the fault of a step that the journal had no room for. No exception has such a class name. */
-    static final String JOURNAL_FULL = "journal full";
+    public static final String JOURNAL_FULL = "journal full";
 
-    enum Mark {
+    /** What else a later command must know of a step. */
+    public enum Mark {
         /** A wait for a signal has ended in the entry that began it. */
         IMMEDIATE,
         /** The code has given up this timer or activity. */
@@ -62,7 +63,8 @@ record Slot(
         PURE
     }
 
-    enum Phase {
+    /** How far a step has come. */
+    public enum Phase {
         PENDING,
         /** An activity waits for the time of its next attempt, or for a slot of a queue. */
         BACKOFF,
@@ -75,7 +77,7 @@ record Slot(
     }
 
     /** The position of a slot, a signal or a timer in a run. */
-    record Key(long serial, int slot) implements Comparable<Key> {
+    public record Key(long serial, int slot) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
             return serial != other.serial ? Long.compare(serial, other.serial) : Integer.compare(slot, other.slot);
@@ -83,7 +85,7 @@ record Slot(
     }
 
     /** Returns the row of a pure step that has succeeded at its first attempt. */
-    static Slot pure(JournalCommand.Attempted step, long time, long token) {
+    public static Slot pure(JournalCommand.Attempted step, long time, long token) {
         return new Slot(
                 HistoryEntry.Kind.ACTIVITY,
                 step.name(),
@@ -100,12 +102,13 @@ record Slot(
                 null);
     }
 
-    boolean done() {
+    /** Returns whether the step has its outcome. */
+    public boolean done() {
         return phase != Phase.PENDING && phase != Phase.BACKOFF && phase != Phase.DUE;
     }
 
     /** Returns the hash of a child's input, or 0 if it was not recorded. */
-    long inputHash() {
+    public long inputHash() {
         return arguments == null ? 0 : arguments.digest();
     }
 
@@ -119,7 +122,7 @@ record Slot(
     }
 
     /** Returns whether the step has lost its result, or has not run, because the journal was full. */
-    boolean lackedRoom() {
+    public boolean lackedRoom() {
         return phase == Phase.FAILED && fault != null && fault.type().equals(JOURNAL_FULL);
     }
 
@@ -129,11 +132,12 @@ record Slot(
     }
 
     /** Returns whether another leader than the given one may have begun an attempt that has no outcome. */
-    boolean mayHaveBegun(long leader) {
+    public boolean mayHaveBegun(long leader) {
         return !done() && (mark == Mark.IN_DOUBT || (phase == Phase.DUE && token != leader));
     }
 
-    int round() {
+    /** Returns the number of retries and restarts before the step was made. */
+    public int round() {
         return trace == null ? 0 : trace.round();
     }
 
@@ -154,12 +158,12 @@ record Slot(
     }
 
     /** Returns the time that the attempts and delays have taken since the start or the resumption of this activity. */
-    Duration elapsed() {
+    public Duration elapsed() {
         return Duration.ofMillis(trace == null || trace.started() == 0 ? 0 : time - trace.started() - trace.queued());
     }
 
     /** Returns how long a wait for a signal could still have lasted. */
-    Duration timeLeft() {
+    public Duration timeLeft() {
         return Duration.ofMillis(Math.max(0, deadline - time));
     }
 
@@ -252,7 +256,8 @@ record Slot(
         };
     }
 
-    Steps.Result result() {
+    /** Returns the outcome as the code gets it. */
+    public Steps.Result result() {
         return new Steps.Result(
                 outcome(),
                 value,
@@ -262,13 +267,14 @@ record Slot(
                 mark == Mark.WITHDRAWN || mark == Mark.ABANDONED);
     }
 
-    HistoryEntry entry(int slot) {
+    /** Returns the step as callers see it. */
+    public HistoryEntry entry(int slot) {
         return new HistoryEntry(
                 slot, kind, name, outcome(), attempts, fault == null ? "" : fault.text(), Instant.ofEpochMilli(time));
     }
 
     /** Describes a call for messages. */
-    static String describe(HistoryEntry.Kind kind, String name) {
+    public static String describe(HistoryEntry.Kind kind, String name) {
         return kind.name().toLowerCase(Locale.ROOT) + (name.isEmpty() ? "" : " '" + name + "'");
     }
 }

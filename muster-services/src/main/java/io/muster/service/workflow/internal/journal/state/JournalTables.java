@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -33,13 +33,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of the workflows in one shard, their indexes, and the queries on them. */
-final class JournalTables {
-    static final int SLOTS_MAX = 10_000;
+public final class JournalTables {
+    public static final int SLOTS_MAX = 10_000;
     static final long BYTES_MAX = 4L << 20;
     /** Steps that began in time may bring their results until a journal has this size. */
-    static final long RESULTS_MAX = 2 * BYTES_MAX;
+    public static final long RESULTS_MAX = 2 * BYTES_MAX;
     /** Why a run is parked that has reached that size. */
-    static final String FULL_OF_RESULTS = "the results of parallel steps have filled the journal's "
+    public static final String FULL_OF_RESULTS = "the results of parallel steps have filled the journal's "
             + RESULTS_MAX + " bytes; its history shows the steps that lost their result or did not run."
             + " Cancel the execution, and let the steps return references to large data";
 
@@ -48,7 +48,7 @@ final class JournalTables {
     /** Beyond this size of its arguments and stack traces, a journal keeps only what replays depend on. */
     static final long DETAILS_MAX = 1L << 20;
 
-    static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
+    public static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
 
     /** The timer for the closed execution that expires first. No run has the serial 0. */
     static final Slot.Key RETENTION = new Slot.Key(0, -1);
@@ -59,14 +59,14 @@ final class JournalTables {
     static final int DEADLINE = -3;
 
     final SearchIndex search = new SearchIndex();
-    final Attachments attachments;
-    final TicketTable tickets;
+    public final Attachments attachments;
+    public final TicketTable tickets;
     /** The open executions. */
-    final Table<RunKey, Execution> executions;
+    public final Table<RunKey, Execution> executions;
 
-    final ClosedRuns closed;
-    final Counter allowance;
-    final Table<Slot.Key, Slot> slots;
+    public final ClosedRuns closed;
+    public final Counter allowance;
+    public final Table<Slot.Key, Slot> slots;
     final Table<SignalKey, Signal> signals;
     final Timers<Slot.Key> timers;
     final Counter serials;
@@ -78,21 +78,24 @@ final class JournalTables {
 
     record SignalKey(RunKey key, long number) {}
 
-    record Signal(String name, Bytes value) {}
+    /** An unread signal. */
+    public record Signal(String name, Bytes value) {}
 
     /** An execution with its journal, by slot. */
-    record Copy(
+    public record Copy(
             Execution execution,
             Map<Integer, Slot> slots,
             @Added(level = 2) Attachments.@Nullable Kept attached) {
-        Copy explained(JournalCommand.Explain by) {
+        /** Returns this copy with what a replay has found out about it. */
+        public Copy explained(JournalCommand.Explain by) {
             return new Copy(
                     execution.withExtras(execution.extras().with(by.compensations(), by.retryPoint())),
                     slots,
                     attached);
         }
 
-        Attachments.Kept kept() {
+        /** Returns the attachments, or {@link Attachments.Kept#NONE}. */
+        public Attachments.Kept kept() {
             return attached == null ? Attachments.Kept.NONE : attached;
         }
     }
@@ -156,13 +159,13 @@ final class JournalTables {
         return keys != null ? keys : Collections.emptyNavigableSet();
     }
 
-    @Nullable
-    RunKey keyOf(long serial) {
+    /** Returns the key of an open run, or null. */
+    public @Nullable RunKey keyOf(long serial) {
         return bySerial.get(serial);
     }
 
-    @Nullable
-    Execution run(long serial) {
+    /** Returns the row of an open run, or null. */
+    public @Nullable Execution run(long serial) {
         RunKey key = bySerial.get(serial);
         return key == null ? null : executions.find(key);
     }
@@ -173,7 +176,7 @@ final class JournalTables {
     }
 
     /** Returns the activities of a run whose next attempt is due. */
-    Map<Integer, Slot> due(long serial) {
+    public Map<Integer, Slot> due(long serial) {
         if (due.isEmpty()) {
             return Map.of();
         }
@@ -191,8 +194,7 @@ final class JournalTables {
     }
 
     /** Returns an open or a closed execution, or null. */
-    @Nullable
-    Execution find(RunKey key) {
+    public @Nullable Execution find(RunKey key) {
         Execution open = executions.find(key);
         Copy copy = open == null ? closed.find(key) : null;
         return copy == null ? open : copy.execution();
@@ -230,18 +232,21 @@ final class JournalTables {
         }
     }
 
-    int count(WorkflowState state) {
+    /** Returns the number of executions in a state. */
+    public int count(WorkflowState state) {
         return inState(state).size();
     }
 
-    List<Long> running(BiPredicate<RunKey, Execution> wanted) {
+    /** Returns the serials of the running executions that meet a condition. */
+    public List<Long> running(BiPredicate<RunKey, Execution> wanted) {
         return inState(WorkflowState.RUNNING).stream()
                 .filter(key -> wanted.test(key, executions.require(key)))
                 .map(key -> executions.require(key).serial())
                 .toList();
     }
 
-    List<RunKey> keys(List<WorkflowState> states) {
+    /** Returns the keys of the executions in some states. */
+    public List<RunKey> keys(List<WorkflowState> states) {
         return states.stream().flatMap(state -> inState(state).stream()).toList();
     }
 
@@ -255,7 +260,8 @@ final class JournalTables {
                 && slot.name().equals(signal);
     }
 
-    Set<String> openRunNames() {
+    /** Returns the {@linkplain Origin#runName names} of the open runs. */
+    public Set<String> openRunNames() {
         return Stream.of(WorkflowState.values())
                 .filter(state -> !state.closed())
                 .flatMap(state -> inState(state).stream())
@@ -263,8 +269,8 @@ final class JournalTables {
                 .collect(Collectors.toSet());
     }
 
-    @Nullable
-    Copy copy(RunKey key) {
+    /** Returns an open or a closed execution with its journal, or null. */
+    public @Nullable Copy copy(RunKey key) {
         Execution run = executions.find(key);
         return run == null ? closed.find(key) : withJournal(run, null);
     }

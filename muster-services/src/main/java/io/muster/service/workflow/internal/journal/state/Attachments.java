@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated data beside the journals of open executions: published values, replaced steps, requests and
  * checkpoints. It also has the sensitive fields that any node has reported, so that every node can mask them.
  */
-final class Attachments {
+public final class Attachments {
     /** The answered requests of one execution whose keys are remembered. */
     static final int ANSWERS_MAX = 1000;
 
@@ -31,15 +31,15 @@ final class Attachments {
     private static final int SENSITIVE_MAX = 10_000;
 
     final Table<RunKey, Annex> annexes;
-    final Table<Slot.Key, Checkpoint> checkpoints;
-    final FormerSteps former;
+    public final Table<Slot.Key, Checkpoint> checkpoints;
+    public final FormerSteps former;
     private final Table<RequestKey, Request> requests;
     private final Table<String, Boolean> sensitive;
     private final Map<RunKey, TreeMap<Long, String>> requestIds = new HashMap<>();
     private final TreeSet<Slot.Key> checkpointKeys = new TreeSet<>();
 
     /** The published values of an execution, and the steps that its retries have replaced. */
-    record Annex(SortedMap<String, Bytes> published, List<ReplacedStep> replaced) {
+    public record Annex(SortedMap<String, Bytes> published, List<ReplacedStep> replaced) {
         static final Annex NONE = new Annex(Collections.emptySortedMap(), List.of());
 
         long weight() {
@@ -53,19 +53,20 @@ final class Attachments {
         }
     }
 
-    record ReplacedStep(int slot, Slot row, String key, boolean compensation) {
+    /** A step that a retry or a restart has taken out of the journal. */
+    public record ReplacedStep(int slot, Slot row, String key, boolean compensation) {
         long weight() {
             return 100 + row.weight() + row.detailWeight();
         }
     }
 
     /** The latest progress of an activity. {@code time} is the log time of its heartbeat. */
-    record Checkpoint(String name, Bytes value, JournalCommand.Timing attempt, long time) {}
+    public record Checkpoint(String name, Bytes value, JournalCommand.Timing attempt, long time) {}
 
     record RequestKey(RunKey key, String id) {}
 
     /** A request, with the hash of its name and value. */
-    record Request(String id, long number, long hash, WorkflowEngine.@Nullable Answer answer) {
+    public record Request(String id, long number, long hash, WorkflowEngine.@Nullable Answer answer) {
         long weight() {
             return 400L
                     + id.length()
@@ -77,7 +78,7 @@ final class Attachments {
     }
 
     /** What a closed execution keeps of all this, and the signals that it never read. */
-    record Kept(
+    public record Kept(
             Annex annex,
             List<Request> requests,
             List<JournalTables.Signal> unread,
@@ -88,8 +89,8 @@ final class Attachments {
             return storedForRetry == null ? ForRetry.NONE : storedForRetry;
         }
 
-        @Nullable
-        Request request(String id) {
+        /** Returns the request with an id, or null. */
+        public @Nullable Request request(String id) {
             return requests.stream()
                     .filter(each -> each.id().equals(id))
                     .findFirst()
@@ -129,7 +130,8 @@ final class Attachments {
         });
     }
 
-    static long hash(String requestName, Bytes value) {
+    /** Returns the hash by which a repeated request is recognized. */
+    public static long hash(String requestName, Bytes value) {
         return requestName.hashCode()
                 ^ ByteBuffer.wrap(Payloads.sha256(value.array())).getLong();
     }
@@ -156,8 +158,8 @@ final class Attachments {
         annexes.put(key, new Annex(all, annex.replaced()));
     }
 
-    @Nullable
-    Request request(RunKey key, String id) {
+    /** Returns a request of an open execution, or null. */
+    public @Nullable Request request(RunKey key, String id) {
         return requests.find(new RequestKey(key, id));
     }
 
@@ -244,7 +246,8 @@ final class Attachments {
                 .forEach(field -> sensitive.put(field, true));
     }
 
-    List<String> sensitive() {
+    /** Returns the fields that no node may show. */
+    public List<String> sensitive() {
         return List.copyOf(sensitive.rows().keySet());
     }
 }

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.workflow.internal.Fault;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param queued the time that it has waited for slots since {@code started}
  * @param key the key that the step has kept through a retry, or null if it follows from its slot and its round
  */
-record StepTrace(
+public record StepTrace(
         long started,
         @Added(level = 2) @Nullable String node,
         @Added(level = 2) int round,
@@ -28,9 +28,11 @@ record StepTrace(
 
     record Failures(List<Failure> attempts) {}
 
-    record Failure(int attempt, long time, String node, Fault fault) {}
+    /** A failed attempt. */
+    public record Failure(int attempt, long time, String node, Fault fault) {}
 
-    StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
+    /** Creates the trace of a step that has not waited and has kept no key. */
+    public StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
         this(started, node, round, earlier, 0, null);
     }
 
@@ -38,7 +40,8 @@ record StepTrace(
         return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis, key);
     }
 
-    List<Failure> failures() {
+    /** Returns the failed attempts before the latest one. */
+    public List<Failure> failures() {
         return earlier == null ? List.of() : earlier.attempts();
     }
 

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param tail the round of the steps that may have been in flight beyond the journal at a retry, or null
  * @param awaitsTurn whether the execution was reopened, and waits until its schedule lets it run
  */
-record Extras(
+public record Extras(
         Given given,
         int round,
         SortedMap<Integer, Integer> earlierRounds,
@@ -47,7 +47,7 @@ record Extras(
      * @param admission its queue, its queue key and its priority; or null
      * @param schedule the stored schedule that has started it, or null
      */
-    record Given(
+    public record Given(
             SortedMap<String, String> attributes,
             SortedMap<String, String> context,
             long deadline,
@@ -65,7 +65,8 @@ record Extras(
             return new Given(attributes, context, deadline, firstSignalKey, admission, next);
         }
 
-        boolean isJob() {
+        /** Returns whether the execution is a job. */
+        public boolean isJob() {
             return admission != null && admission.scope() == Admission.Scope.JOB;
         }
     }
@@ -78,7 +79,7 @@ record Extras(
      * @param undone the slots that they have undone, as the bytes of a bit set; null below command level 4
      * @param registered the number of compensations that the code had registered; 0 below command level 4
      */
-    record Compensations(
+    public record Compensations(
             int firstSlot,
             int undoneFrom,
             @Added(level = 4) @Nullable Bytes undone,
@@ -90,7 +91,7 @@ record Extras(
         }
 
         /** Returns what is known after a further report. A replay also reports the compensations of earlier replays. */
-        Compensations and(Compensations told) {
+        public Compensations and(Compensations told) {
             BitSet all = told.undoneSlots();
             if (all == null) {
                 return told.undoneFrom < undoneFrom ? told : this;
@@ -113,15 +114,16 @@ record Extras(
      * @param seen the failures that the code has seen, if they are few
      * @param packed those failures as pairs of unsigned 16-bit numbers, if they are many; or null
      */
-    record RetryPoint(
+    public record RetryPoint(
             int failedSlot,
             int calls,
             List<Seen> seen,
             @Added(level = 4) @Nullable Bytes packed) {
         /** The most failures that {@code seen} has. */
-        static final int LISTED_MAX = 500;
+        public static final int LISTED_MAX = 500;
 
-        static RetryPoint of(int failedSlot, int calls, SortedMap<Integer, Integer> seenAt) {
+        /** Returns a point in the form that suits the number of its failures. */
+        public static RetryPoint of(int failedSlot, int calls, SortedMap<Integer, Integer> seenAt) {
             if (seenAt.size() <= LISTED_MAX) {
                 List<Seen> seen = seenAt.entrySet().stream()
                         .map(each -> new Seen(each.getKey(), each.getValue()))
@@ -163,7 +165,7 @@ record Extras(
     }
 
     /** Returns whether a step in a slot may repeat a former one. An activity that was in flight has its key. */
-    boolean mayRepeatAt(int slot) {
+    public boolean mayRepeatAt(int slot) {
         return round > 0 && !earlierRounds.containsKey(slot);
     }
 

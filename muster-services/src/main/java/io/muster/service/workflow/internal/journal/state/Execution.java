@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastWait the slot that the code has waited for since its latest step, plus one; or 0
  * @param storedExtras the data that few executions have, or null
  */
-record Execution(
+public record Execution(
         Origin origin,
         WorkflowState state,
         Cancel cancel,
@@ -54,14 +54,16 @@ record Execution(
         @Added(level = 2) @Nullable Bytes firstInput,
         @Added(level = 2) int lastWait,
         @Added(level = 2) @Nullable Extras storedExtras) {
-    enum Cancel {
+    /** How far a cancellation has come. */
+    public enum Cancel {
         NONE,
         REQUESTED,
         DELIVERED,
         /** Requested while the run was parked: if the code stops again, it compensates from there. */
         FORCED;
 
-        boolean pending() {
+        /** Returns whether the code has yet to get the cancellation. */
+        public boolean pending() {
             return this == REQUESTED || this == FORCED;
         }
     }
@@ -72,9 +74,9 @@ record Execution(
      * @param from the number of calls that the code had made
      * @param slot the slot of the cancellation, which the compensations follow
      */
-    record Cut(int from, int slot) {
+    public record Cut(int from, int slot) {
         /** Returns the failure text of the cancelled execution. */
-        String describe() {
+        public String describe() {
             return from == slot
                     ? "cancelled"
                     : "cancelled; the code no longer reaches slots " + from + " to " + (slot - 1)
@@ -83,16 +85,22 @@ record Execution(
     }
 
     /** What a cancellation does to a wait. */
-    enum Mode {
+    public enum Mode {
         /** It ends the wait, unless it was delivered before. */
         CANCELLABLE,
         /** The code awaits an activity before it compensates: only a back-off ends. */
         DRAINING,
         /** Nothing. */
-        SHIELDED
+        SHIELDED;
+
+        /** Returns the mode of a wait for a slot, given the first slot of the compensations or -1. */
+        public static Mode of(int slot, int shieldedAt) {
+            return shieldedAt < 0 ? CANCELLABLE : slot < shieldedAt ? DRAINING : SHIELDED;
+        }
     }
 
-    record Await(int slot, Mode mode) {}
+    /** The step that the code waits for. */
+    public record Await(int slot, Mode mode) {}
 
     static Execution started(Origin origin, Extras extras) {
         return new Execution(
@@ -172,8 +180,7 @@ record Execution(
     }
 
     /** Returns the input that the execution was started with, or null if it is no longer kept. */
-    @Nullable
-    Bytes startedWith() {
+    public @Nullable Bytes startedWith() {
         return origin.generation() == 0 && !state.closed() ? origin.spec().input() : firstInput;
     }
 
@@ -185,35 +192,34 @@ record Execution(
         return new JournalCommand.ChildEnded(parent.serial(), parent.slot(), result, why, child);
     }
 
-    Extras extras() {
+    /** Returns the data that few executions have, or {@link Extras#NONE}. */
+    public Extras extras() {
         return storedExtras == null ? Extras.NONE : storedExtras;
     }
 
     /** Returns the input of the current run, or null if it is no longer kept. No encoded value is empty. */
-    @Nullable
-    Bytes runInput() {
+    public @Nullable Bytes runInput() {
         Bytes input = origin.spec().input();
         return input.size() > 0 ? input : origin.generation() == 0 ? firstInput : null;
     }
 
     /** Returns whether the code has begun to compensate. */
-    boolean undoes() {
+    public boolean undoes() {
         return compensating || retry >= 0 || cut != null;
     }
 
     /** Returns whether a cancellation has told a run that was parked in its compensations to go on with them. */
-    boolean forcedToCompensate() {
+    public boolean forcedToCompensate() {
         return cancel == Cancel.FORCED && compensating && cut == null;
     }
 
     /** Returns whether a slot is before the cancellation that has cut off a parked run. */
-    boolean beforeCut(int slot) {
+    public boolean beforeCut(int slot) {
         return cut != null && slot <= cut.slot();
     }
 
     /** Returns why the journal has no room for a step, or null. Compensations are no more than the steps they undo. */
-    @Nullable
-    String lackOfRoom(int slot, boolean undoing) {
+    public @Nullable String lackOfRoom(int slot, boolean undoing) {
         boolean full = slot >= (undoing ? 2 : 1) * JournalTables.SLOTS_MAX
                 || bytes >= (undoing ? JournalTables.COMPENSATIONS_MAX : JournalTables.BYTES_MAX);
         return full
@@ -229,7 +235,7 @@ record Execution(
     }
 
     /** Returns the key of an activity or a child, given its row if it has one. */
-    String stepKey(int slot, @Nullable Slot row) {
+    public String stepKey(int slot, @Nullable Slot row) {
         String kept = row == null ? null : row.keptKey();
         if (kept != null) {
             return kept;
@@ -241,7 +247,7 @@ record Execution(
     }
 
     /** Returns the queue in which an attempt at an activity needs a slot, or the empty string. */
-    String queueOf(ActivityType activity) {
+    public String queueOf(ActivityType activity) {
         Admission admission = extras().given().admission();
         String declared = activity.options().queue();
         if (admission != null && admission.scope() == Admission.Scope.JOB) {
@@ -254,7 +260,8 @@ record Execution(
         return new SearchIndex.Item(origin.started(), key, extras().given().attributes());
     }
 
-    long serial() {
+    /** Returns the number of the current run in its shard. */
+    public long serial() {
         return origin.serial();
     }
 

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.queue.internal.Admission;
@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the queue tickets of one execution in step with its row, during apply. */
-record RunTickets(RunEdit run) {
+public record RunTickets(RunEdit run) {
     /** The step of the ticket that an execution holds for itself, in the place of a slot. */
-    static final int EXECUTION = -1;
+    public static final int EXECUTION = -1;
 
     private TicketTable table() {
         return run.tables.tickets;

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;

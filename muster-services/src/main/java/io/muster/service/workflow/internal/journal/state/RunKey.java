@@ -1,7 +1,7 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 /** The identity of an execution. Lists are in this order. */
-record RunKey(String type, String key) implements Comparable<RunKey> {
+public record RunKey(String type, String key) implements Comparable<RunKey> {
     @Override
     public int compareTo(RunKey other) {
         int byType = type.compareTo(other.type);

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.codec.NotEncodableException;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The closed executions of one shard. The index is on the heap. The <em>body</em> of an execution, which is its row
  * and its journal, is on the heap or in the node's store. Digest, snapshot and weight do not depend on which.
  */
-final class ClosedRuns extends Rows {
+public final class ClosedRuns extends Rows {
     /** The heap bytes of an {@link Entry} with its key and its two tree nodes, without the characters of the key. */
     private static final int INDEX_BYTES = 220;
 
@@ -109,7 +109,8 @@ final class ClosedRuns extends Rows {
         return indexBytes + Math.max(0, bodyBytes - allowance.value());
     }
 
-    long bodyBytes() {
+    /** Returns the encoded size of all closed executions. */
+    public long bodyBytes() {
         return bodyBytes;
     }
 

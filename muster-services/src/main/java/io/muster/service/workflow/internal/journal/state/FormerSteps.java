@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Table;
 import io.muster.service.sharding.internal.PartTables;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * The activities and children that retries have taken out of the journals of open executions. Each stays until the
  * code makes the same step again, which then gets its key and, if that stands, its outcome.
  */
-final class FormerSteps {
+public final class FormerSteps {
     private final Table<Key, Step> table;
     private final NavigableSet<Key> all = new TreeSet<>();
     private final NavigableSet<Key> awaited = new TreeSet<>();
 
     /** What becomes of a step if the code makes it again. */
-    enum Use {
+    public enum Use {
         /** It gets its recorded outcome. With other arguments it runs again under its key. */
         OUTCOME,
         /** It runs again under its key. A child continues. */
@@ -29,7 +29,7 @@ final class FormerSteps {
     }
 
     /** The slot and the round that a step had. No two steps of an execution share both. */
-    record Id(int slot, int round) {}
+    public record Id(int slot, int round) {}
 
     record Key(RunKey run, Id id) implements Comparable<Key> {
         private static final Comparator<Key> ORDER = Comparator.comparing(Key::run)
@@ -53,7 +53,7 @@ final class FormerSteps {
      * @param awaited whether it is a child that may still run, so that the execution must wait
      * @param checkpoint the latest progress of an activity, or null
      */
-    record Step(
+    public record Step(
             int slot,
             Slot row,
             String key,
@@ -66,11 +66,13 @@ final class FormerSteps {
             return new Step(slot, row.abridged(), key, Use.NONE, false, true, null);
         }
 
-        Id id() {
+        /** Returns what identifies this step in its execution. */
+        public Id id() {
             return new Id(slot, row.round());
         }
 
-        RunKey child() {
+        /** Returns the execution of a child. */
+        public RunKey child() {
             return new RunKey(row.name(), key);
         }
 
@@ -79,7 +81,7 @@ final class FormerSteps {
         }
 
         /** Returns whether a call has the arguments of this step. Unrecorded ones count as equal. */
-        boolean hasArguments(RecordedArguments arguments) {
+        public boolean hasArguments(RecordedArguments arguments) {
             return row.arguments() == null || row.inputHash() == arguments.digest();
         }
 
@@ -111,7 +113,7 @@ final class FormerSteps {
     }
 
     /** Returns the former steps of an execution, by slot and round. */
-    List<Step> of(RunKey run) {
+    public List<Step> of(RunKey run) {
         return all.isEmpty()
                 ? List.of()
                 : within(all, run).stream().map(table::require).toList();

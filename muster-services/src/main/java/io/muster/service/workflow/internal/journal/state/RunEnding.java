@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.job.internal.schedule.ScheduleRef;

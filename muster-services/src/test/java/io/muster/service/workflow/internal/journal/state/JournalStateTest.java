@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why a command is {@code REFUSED}
  * @param outcomes for many starts, the {@link #outcomeOfStart} of each
  */
-record JournalReply(
+public record JournalReply(
         Status status,
         @Nullable UUID runId,
         @Added(level = 2) boolean created,
@@ -29,10 +29,11 @@ record JournalReply(
     static final JournalReply FULL = of(Status.FULL);
 
     /** The order is stored. */
-    static final List<WorkflowEngine.Outcome> OUTCOMES =
+    public static final List<WorkflowEngine.Outcome> OUTCOMES =
             List.of(WorkflowEngine.Outcome.CREATED, WorkflowEngine.Outcome.EXISTS, WorkflowEngine.Outcome.CONFLICT);
 
-    enum Status {
+    /** The outcome of a command. */
+    public enum Status {
         OK,
         UNKNOWN,
         CLOSED,

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of the workflow part of a shard. Times are in milliseconds. */
-sealed interface JournalCommand {
+public sealed interface JournalCommand {
     /** Starts an execution, unless its key is taken. */
     record Start(
             RunKey key,
@@ -29,7 +29,8 @@ sealed interface JournalCommand {
             Origin.@Nullable Parent parent,
             @Added(level = 2) @Nullable Launch launch)
             implements JournalCommand {
-        Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
+        /** Creates a start without options. */
+        public Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
             this(key, spec, inputHash, parent, null);
         }
     }
@@ -54,7 +55,7 @@ sealed interface JournalCommand {
         private static final Launch PLAIN = of(Extras.Given.NONE);
 
         /** Returns the options of a start that only passes something on to its execution. */
-        static Launch of(Extras.Given given) {
+        public static Launch of(Extras.Given given) {
             return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0);
         }
 
@@ -63,7 +64,7 @@ sealed interface JournalCommand {
          *
          * @param home the number of the home shard of its queue
          */
-        static @Nullable Launch of(
+        public static @Nullable Launch of(
                 StoredStart start, int home, WorkflowEngine.@Nullable Message signal, @Nullable ScheduleRef schedule) {
             StoredStart.Options options = start.options();
             boolean queued = !options.queue().isEmpty();
@@ -133,6 +134,7 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Restart(RunKey key, int version) implements JournalCommand {}
 
+    /** Deletes a closed execution. */
     @Added(level = 2)
     record Delete(RunKey key) implements JournalCommand {}
 
@@ -140,12 +142,16 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Mask(List<String> fields) implements JournalCommand {}
 
+    /** Adds a signal. */
     record Signal(RunKey key, String name, Bytes value) implements JournalCommand {}
 
+    /** Requests a cancellation. */
     record Cancel(RunKey key) implements JournalCommand {}
 
+    /** Closes an execution without running its code. */
     record Terminate(RunKey key, String reason) implements JournalCommand {}
 
+    /** Replays a parked execution. */
     record Resume(RunKey key) implements JournalCommand {}
 
     /** Drops the journals of closed executions, in the order of their expiry, until some bytes are free. */
@@ -178,7 +184,8 @@ sealed interface JournalCommand {
             @Added(level = 2) @Nullable Remarks remarks,
             @Added(level = 3) @Nullable PureSteps before)
             implements JournalCommand {
-        Advance(
+        /** Creates a command without pure steps. */
+        public Advance(
                 long serial,
                 @Nullable String status,
                 Progress progress,
@@ -187,7 +194,8 @@ sealed interface JournalCommand {
             this(serial, status, progress, compensating, remarks, null);
         }
 
-        Advance(long serial, @Nullable String status, Progress progress) {
+        /** Creates a command in the form of command level 1. */
+        public Advance(long serial, @Nullable String status, Progress progress) {
             this(serial, status, progress, false, null);
         }
     }
@@ -245,7 +253,8 @@ sealed interface JournalCommand {
             @Added(level = 2) @Nullable RecordedArguments arguments,
             @Added(level = 2) @Nullable Timing timing)
             implements Progress {
-        Attempted(
+        /** Creates an outcome without its timing. */
+        public Attempted(
                 int slot,
                 String name,
                 int attempt,
@@ -306,6 +315,7 @@ sealed interface JournalCommand {
             long limit,
             @Nullable Wait then) implements Progress {}
 
+    /** Starts a child. */
     record StartChild(
             int slot,
             String type,
@@ -329,6 +339,7 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Queued(String stall) implements Progress {}
 
+    /** Parks the run; {@code retry} is the slot that a resumption tries again, or -1. */
     record Park(
             String reason,
             int retry,
@@ -351,6 +362,7 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Unchanged() implements Progress {}
 
+    /** Closes the execution. */
     record End(
             WorkflowState state,
             Bytes result,
@@ -362,5 +374,6 @@ sealed interface JournalCommand {
         }
     }
 
+    /** Ends the run, and begins a new one. */
     record Continue(Origin.Spec spec) implements Progress {}
 }

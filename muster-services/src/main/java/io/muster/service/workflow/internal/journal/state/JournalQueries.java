@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -18,89 +18,100 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of workflow callers. They are named, so that they also work on a node without the shard. */
-final class JournalQueries {
-    record Page(WorkflowQuery query, RunKey after, int max) {}
+public final class JournalQueries {
+    /** Asks for the executions after a key. */
+    public record Page(WorkflowQuery query, RunKey after, int max) {}
 
-    record Infos(List<WorkflowInfo> infos) {}
+    /** Some executions. */
+    public record Infos(List<WorkflowInfo> infos) {}
 
-    record History(List<HistoryEntry> entries) {}
+    /** The steps of an execution. */
+    public record History(List<HistoryEntry> entries) {}
 
-    record States(List<WorkflowState> states) {}
+    /** Asks for the executions in some states. */
+    public record States(List<WorkflowState> states) {}
 
-    record Keys(List<RunKey> keys) {}
+    /** The keys of some executions. */
+    public record Keys(List<RunKey> keys) {}
 
-    record SignalTo(RunKey key, String name) {}
+    /** Asks whether a signal has room. */
+    public record SignalTo(RunKey key, String name) {}
 
     /**
      * What decides whether a signal has room.
      *
      * @param bounded false if the execution is closed or awaits this signal
      */
-    record SignalRoom(
+    public record SignalRoom(
             UUID runId,
             boolean bounded,
             int unread,
             @Added(level = 2) @Nullable String firstSignalKey) {}
 
-    record Candidate(long serial, WorkflowSearch search) {}
+    /** Asks whether a search selects a run. */
+    public record Candidate(long serial, WorkflowSearch search) {}
 
-    record Fields(List<String> fields) {}
+    /** The names of sensitive fields. */
+    public record Fields(List<String> fields) {}
 
-    record Counts(List<WorkflowSearch.Count> counts) {}
+    /** The numbers of executions in one shard. */
+    public record Counts(List<WorkflowSearch.Count> counts) {}
 
     /** An execution with all that operators can see of it. */
-    record Data(
+    public record Data(
             WorkflowInfo info,
             JournalTables.Copy copy,
             SortedMap<Integer, Attachments.Checkpoint> checkpoints,
             List<String> sensitive) {}
 
     /** Asks for a published value. With {@code waits}, it must be final or differ from the known one. */
-    record ValueOf(RunKey key, String name, @Nullable Bytes known, boolean waits) {}
+    public record ValueOf(RunKey key, String name, @Nullable Bytes known, boolean waits) {}
 
-    record RequestOf(RunKey key, String id, boolean waits) {}
+    /** Asks for a request. With {@code waits}, it must have an answer or its execution must be closed. */
+    public record RequestOf(RunKey key, String id, boolean waits) {}
 
     /** A request, or null if it is not known; and whether its execution can still answer. */
-    record Standing(Attachments.@Nullable Request request, boolean open) {}
+    public record Standing(Attachments.@Nullable Request request, boolean open) {}
 
     private static final long UNREAD_BYTES_SHOWN = 1 << 20;
 
-    static final ShardQuery<RunKey, WorkflowEngine.Snapshot> FIND =
+    public static final ShardQuery<RunKey, WorkflowEngine.Snapshot> FIND =
             of("find", RunKey.class, WorkflowEngine.Snapshot.class, JournalTables::snapshot);
 
-    static final ShardQuery<RunKey, WorkflowEngine.Snapshot> CLOSED = of(
+    public static final ShardQuery<RunKey, WorkflowEngine.Snapshot> CLOSED = of(
             "closed",
             RunKey.class,
             WorkflowEngine.Snapshot.class,
             (tables, key) -> tables.closed.contains(key) ? tables.snapshot(key) : null);
 
-    static final ShardQuery<RunKey, JournalTables.Copy> COPY =
+    public static final ShardQuery<RunKey, JournalTables.Copy> COPY =
             of("copy", RunKey.class, JournalTables.Copy.class, JournalTables::copy);
 
-    static final ShardQuery<RunKey, History> HISTORY = of("history", RunKey.class, History.class, (tables, key) -> {
-        JournalTables.Copy copy = tables.copy(key);
-        return copy == null
-                ? null
-                : new History(copy.slots().entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(slot -> slot.getValue().entry(slot.getKey()))
-                        .toList());
-    });
+    public static final ShardQuery<RunKey, History> HISTORY =
+            of("history", RunKey.class, History.class, (tables, key) -> {
+                JournalTables.Copy copy = tables.copy(key);
+                return copy == null
+                        ? null
+                        : new History(copy.slots().entrySet().stream()
+                                .sorted(Map.Entry.comparingByKey())
+                                .map(slot -> slot.getValue().entry(slot.getKey()))
+                                .toList());
+            });
 
-    static final ShardQuery<Page, Infos> PAGE = of(
+    public static final ShardQuery<Page, Infos> PAGE = of(
             "page",
             Page.class,
             Infos.class,
             (tables, page) -> new Infos(tables.page(page.query(), page.after(), page.max())));
 
-    static final ShardQuery<States, Keys> KEYS =
+    public static final ShardQuery<States, Keys> KEYS =
             of("keys", States.class, Keys.class, (tables, wanted) -> new Keys(tables.keys(wanted.states())));
 
     /** Returns true if dropping a journal would make room, and otherwise null. It takes no argument. */
-    static final ShardQuery<Boolean, Boolean> DROPPABLE =
+    public static final ShardQuery<Boolean, Boolean> DROPPABLE =
             of("droppable", Boolean.class, Boolean.class, (tables, none) -> tables.closed.droppable() ? true : null);
 
-    static final ShardQuery<SignalTo, SignalRoom> SIGNAL_ROOM =
+    public static final ShardQuery<SignalTo, SignalRoom> SIGNAL_ROOM =
             of("signal-room", SignalTo.class, SignalRoom.class, (tables, signal) -> {
                 Execution run = tables.find(signal.key());
                 return run == null
@@ -115,7 +126,7 @@ final class JournalQueries {
             });
 
     /** Returns one more than the limit, if there is one. */
-    static final ShardQuery<WorkflowSearch, Infos> SEARCH = of(
+    public static final ShardQuery<WorkflowSearch, Infos> SEARCH = of(
             "search",
             WorkflowSearch.class,
             Infos.class,
@@ -123,39 +134,40 @@ final class JournalQueries {
                     .map(key -> tables.info(key, Objects.requireNonNull(tables.find(key))))
                     .toList()));
 
-    static final ShardQuery<Boolean, Counts> COUNTS =
+    public static final ShardQuery<Boolean, Counts> COUNTS =
             of("counts", Boolean.class, Counts.class, (tables, none) -> new Counts(tables.search.counts()));
 
-    static final ShardQuery<Boolean, Fields> SENSITIVE =
+    public static final ShardQuery<Boolean, Fields> SENSITIVE =
             of("sensitive", Boolean.class, Fields.class, (tables, none) -> new Fields(tables.attachments.sensitive()));
 
-    static final ShardQuery<RunKey, Data> DATA = of("data", RunKey.class, Data.class, JournalQueries::data);
+    public static final ShardQuery<RunKey, Data> DATA = of("data", RunKey.class, Data.class, JournalQueries::data);
 
-    static final ShardQuery<ValueOf, WorkflowEngine.Published> PUBLISHED = of(
+    public static final ShardQuery<ValueOf, WorkflowEngine.Published> PUBLISHED = of(
                     "published", ValueOf.class, WorkflowEngine.Published.class, JournalQueries::published)
             .wokenBy(ValueOf::key);
 
-    static final ShardQuery<RequestOf, Standing> REQUEST = of(
+    public static final ShardQuery<RequestOf, Standing> REQUEST = of(
                     "request", RequestOf.class, Standing.class, JournalQueries::standing)
             .wokenBy(RequestOf::key);
 
     /** Returns the step that awaits an open execution, or null. Since command level 4. */
-    static final ShardQuery<RunKey, Origin.Parent> PARENT =
+    public static final ShardQuery<RunKey, Origin.Parent> PARENT =
             of("parent", RunKey.class, Origin.Parent.class, (tables, key) -> {
                 Execution run = tables.executions.find(key);
                 return run == null ? null : run.origin().parent();
             });
 
     /** Returns the key of an open run if a search selects it, and otherwise null. Since command level 4. */
-    static final ShardQuery<Candidate, RunKey> MATCH = of("match", Candidate.class, RunKey.class, (tables, asked) -> {
-        RunKey key = tables.keyOf(asked.serial());
-        Execution run = tables.run(asked.serial());
-        return key != null && run != null && SearchIndex.selects(asked.search(), run.item(key), run.state())
-                ? key
-                : null;
-    });
+    public static final ShardQuery<Candidate, RunKey> MATCH =
+            of("match", Candidate.class, RunKey.class, (tables, asked) -> {
+                RunKey key = tables.keyOf(asked.serial());
+                Execution run = tables.run(asked.serial());
+                return key != null && run != null && SearchIndex.selects(asked.search(), run.item(key), run.state())
+                        ? key
+                        : null;
+            });
 
-    static final List<ShardQuery<?, ?>> ALL = List.of(
+    public static final List<ShardQuery<?, ?>> ALL = List.of(
             FIND,
             CLOSED,
             COPY,

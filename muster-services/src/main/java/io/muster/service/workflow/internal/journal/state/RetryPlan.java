@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a retry does with each step of an execution. The retry and its dry run use the same plan. */
-final class RetryPlan {
+public final class RetryPlan {
     /** In the place of a slot: the retry continues from the failed step. */
     static final int FROM_FAILURE = -1;
 
     /** Why a child cannot continue. */
-    static final String CHILD_GONE =
+    public static final String CHILD_GONE =
             "was deleted or has lost its journal, so it is not known which of its steps have run:"
                     + " check its effects, and retry its parent anew from the slot of this child";
 
@@ -38,7 +38,7 @@ final class RetryPlan {
      * @param chosen the slot from which steps run again although they have succeeded, or {@link #FROM_FAILURE}
      * @param anew whether the steps from that slot get new keys even if they have not succeeded
      */
-    RetryPlan(JournalTables.Copy copy, int chosen, boolean anew) {
+    public RetryPlan(JournalTables.Copy copy, int chosen, boolean anew) {
         this(copy, chosen, anew, Integer.MAX_VALUE);
     }
 
@@ -56,13 +56,13 @@ final class RetryPlan {
     }
 
     /** Returns the plan for a child that has not completed, or that gets another input and so begins at its top. */
-    static RetryPlan ofChild(JournalTables.Copy copy, boolean otherInput) {
+    public static RetryPlan ofChild(JournalTables.Copy copy, boolean otherInput) {
         Execution.Cut cut = copy.execution().cut();
         return new RetryPlan(copy, FROM_FAILURE, false, otherInput ? 0 : cut == null ? Integer.MAX_VALUE : cut.from());
     }
 
     /** Returns why an execution cannot be retried from a slot or from its failed step, or null. */
-    static @Nullable String refusal(JournalTables.Copy copy, int slot) {
+    public static @Nullable String refusal(JournalTables.Copy copy, int slot) {
         Execution run = copy.execution();
         if (run.state() != WorkflowState.FAILED && run.state() != WorkflowState.PARKED) {
             return "is " + run.state() + ", and only a failed or parked execution can be retried"
@@ -81,7 +81,8 @@ final class RetryPlan {
                 : null;
     }
 
-    static boolean lacksJournal(JournalTables.Copy copy) {
+    /** Returns whether an execution no longer has what a replay needs. */
+    public static boolean lacksJournal(JournalTables.Copy copy) {
         return copy.execution().runInput() == null
                 || (copy.execution().length() > 0 && copy.slots().isEmpty());
     }
@@ -113,7 +114,7 @@ final class RetryPlan {
     }
 
     /** Returns whether the retry only resumes a parked execution. */
-    boolean resumes() {
+    public boolean resumes() {
         return run.state() == WorkflowState.PARKED && chosen < 0 && (run.undoes() || point.failedSlot() < 0);
     }
 
@@ -158,7 +159,7 @@ final class RetryPlan {
     }
 
     /** Returns the activities and children that leave the journal. A compensation is never made again. */
-    List<FormerSteps.Step> effectsTakenOut() {
+    public List<FormerSteps.Step> effectsTakenOut() {
         List<FormerSteps.Step> steps = new ArrayList<>();
         for (int slot : takenOut()) {
             Slot row = row(slot);
@@ -211,7 +212,7 @@ final class RetryPlan {
     }
 
     /** Returns the former steps of earlier retries that the code has not reached since, and that still count. */
-    List<FormerSteps.Step> unreached() {
+    public List<FormerSteps.Step> unreached() {
         return copy.kept().forRetry().former().stream()
                 .filter(step -> step.awaited()
                         || (step.use() != FormerSteps.Use.NONE
@@ -228,7 +229,7 @@ final class RetryPlan {
     }
 
     /** Returns whether the keys depend on which steps were undone, and command level 3 has recorded only the first. */
-    boolean lacksUndoneSteps() {
+    public boolean lacksUndoneSteps() {
         return undone == null
                 && !isChosen(undoneFrom)
                 && effectsTakenOut().stream().anyMatch(step -> step.slot() > undoneFrom);
@@ -247,7 +248,7 @@ final class RetryPlan {
     }
 
     /** Returns the round of the activities that may have been in flight beyond the end of the journal, or null. */
-    Extras.@Nullable Tail tail() {
+    public Extras.@Nullable Tail tail() {
         boolean cutOff =
                 run.state() == WorkflowState.TERMINATED || (run.state() == WorkflowState.PARKED && chosen >= 0);
         return cutOff && !anew && !run.undoes()

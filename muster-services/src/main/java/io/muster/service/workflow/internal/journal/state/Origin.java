@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.journal;
+package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the shard's token at that time
  * @param parent the step that awaits this execution, or null
  */
-record Origin(
+public record Origin(
         long serial,
         UUID runId,
         int generation,
@@ -33,13 +33,15 @@ record Origin(
         long token,
         @Nullable Parent parent) {
     /** What a starter decides. The retention is in milliseconds. */
-    record Spec(int version, long retention, Bytes input) {
-        static Spec of(WorkflowType type, Bytes input) {
+    public record Spec(int version, long retention, Bytes input) {
+        /** Returns what a workflow declares, with an input. */
+        public static Spec of(WorkflowType type, Bytes input) {
             return new Spec(type.options().version(), type.options().retention().toMillis(), input);
         }
     }
 
-    record Parent(
+    /** The step that awaits a child. */
+    public record Parent(
             ShardId shard,
             long serial,
             int slot,
@@ -51,7 +53,7 @@ record Origin(
     }
 
     /** Returns the key of an activity or a child that was made after some retries. */
-    String stepKey(int slot, int round) {
+    public String stepKey(int slot, int round) {
         return runName() + ":" + slot + (round == 0 ? "" : "r" + round);
     }
 
@@ -70,7 +72,8 @@ record Origin(
         return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);
     }
 
-    Steps.Run run(RunKey key) {
+    /** Returns the run as its code sees it. */
+    public Steps.Run run(RunKey key) {
         long seed = runId.getMostSignificantBits() * 31 + runId.getLeastSignificantBits() + generation;
         return new Steps.Run(
                 key.key(), runId.toString(), spec.version(), seed * 0x9E3779B97F4A7C15L, Instant.ofEpochMilli(begun));
