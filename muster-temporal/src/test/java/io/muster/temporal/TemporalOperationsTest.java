@@ -83,6 +83,22 @@ class TemporalOperationsTest {
         }
     }
 
+    /** Has a cleanup that a second cancellation would end. */
+    record Machine() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String name, WorkflowContext wf) {
+            try {
+                wf.publish("stage", "running");
+                wf.sleep(Duration.ofDays(1));
+                return "";
+            } finally {
+                wf.publish("stage", "stopping");
+                wf.sleep(Duration.ofSeconds(3));
+                wf.publish("stage", "deleted");
+            }
+        }
+    }
+
     @BeforeAll
     static void start(@TempDir Path directory) {
         server = TemporalServer.start(List.of("operations"));
@@ -119,6 +135,7 @@ class TemporalOperationsTest {
         Depot depot = services.workflowRegistry().activities(Depot.class, code, method -> options);
         services.workflowRegistry()
                 .register(Shipment.class, WorkflowOptions.named("shipment"), () -> new Shipment(depot));
+        services.workflowRegistry().register(Machine.class, WorkflowOptions.named("machine"), Machine::new);
         workflows = services.workflows();
     }
 
@@ -162,6 +179,26 @@ class TemporalOperationsTest {
                 .toList()
                 .equals(List.of("asked")));
         assertTrue(workflows.counts().stream().anyMatch(count -> count.state() == WorkflowState.COMPLETED));
+    }
+
+    @Test
+    void aRepeatedBulkCancellationLetsTheCleanupFinish() throws Exception {
+        WorkflowHandle<String> run = workflows.start(Machine.class, "m", "");
+        WorkflowSearch search = WorkflowSearch.ALL.withType("machine");
+        run.awaitPublished("stage", String.class, "running"::equals, LIMIT);
+        Await.until(
+                "the search finds it",
+                LIMIT,
+                () -> !workflows.search(search).executions().isEmpty());
+        assertEquals(
+                1,
+                workflows
+                        .applyToPage(WorkflowSearch.Action.CANCEL, search, false)
+                        .changed());
+        run.awaitPublished("stage", String.class, stage -> !stage.equals("running"), LIMIT);
+        workflows.applyToPage(WorkflowSearch.Action.CANCEL, search, false);
+        assertEquals(WorkflowState.CANCELLED, run.await(LIMIT).state());
+        assertEquals(Optional.of("deleted"), run.published("stage", String.class));
     }
 
     @Test

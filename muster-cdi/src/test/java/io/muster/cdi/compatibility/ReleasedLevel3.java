@@ -220,8 +220,10 @@ final class ReleasedLevel3 {
         assertEquals("question!", errand(node, "asked").join(TIMEOUT));
         assertEquals("from row 7", errand(node, "checkpoint").join(TIMEOUT));
         assertEquals("delayed now", errand(node, "delayed").join(TIMEOUT));
+        String key = errand(node, "refused").details().steps().getLast().key();
         errand(node, "refused").retry();
         assertEquals("refused then confirmed", errand(node, "refused").join(TIMEOUT));
+        assertEquals(key, errand(node, "refused").details().steps().getLast().key());
         awaitEqual(Set.of("delayed", "scheduled"), () -> Set.copyOf(mails));
         node.queues().resume("post");
         awaitEqual(Set.of("delayed", "scheduled", "queued"), () -> Set.copyOf(mails));

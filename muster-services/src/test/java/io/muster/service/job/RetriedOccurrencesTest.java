@@ -8,9 +8,11 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Retried occurrences of a stored schedule obey its overlap rule. */
+/** Retried jobs obey their queue, and the overlap rule of their stored schedule. */
 class RetriedOccurrencesTest extends JobFixture {
     private static final WorkflowSearch FAILED = WorkflowSearch.ALL.withState(WorkflowState.FAILED);
 
@@ -41,6 +43,19 @@ class RetriedOccurrencesTest extends JobFixture {
         pass(4);
         assertTrue(starts.size() > before);
         assertEquals(1, mostAtOnce());
+    }
+
+    @Test
+    void retriedJobsWaitInTheirQueue() {
+        queue("concurrency", "2");
+        open();
+        enqueue(
+                IntStream.range(0, 6).mapToObj(i -> new Work("j" + i, 500, 9)).toList(),
+                StartOptions.DEFAULT.withQueue("q"));
+        pass(4);
+        services().workflows().applyToAll(WorkflowSearch.Action.RETRY, FAILED, false, page -> {});
+        pass(4);
+        assertEquals(List.of(12, 2), List.of(starts.size(), mostAtOnce()));
     }
 
     @Test

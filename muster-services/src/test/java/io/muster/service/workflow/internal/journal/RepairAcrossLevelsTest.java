@@ -55,6 +55,18 @@ class RepairAcrossLevelsTest extends RetryFixture {
     }
 
     @Test
+    void aRetryBelowLevel4IsRefusedIfItWouldChangeAKey() {
+        holdAtLevel3();
+        var run = failed((wf, work) -> {
+            charge(work);
+            return "";
+        });
+        assertEquals(
+                "MUSTER-0871", assertThrows(ServiceException.class, run::retry).code());
+        assertEquals(WorkflowState.FAILED, run.describe().state());
+    }
+
+    @Test
     void aRetryAnewAtLevel3ReplaysWithTheSameKeysAfterTheUpgrade() throws Exception {
         holdAtLevel3();
         var run = failed((wf, work) -> {
