@@ -71,7 +71,11 @@ class RetryOfParallelStepsTest extends JournalFixture {
 
     @Test
     void aChildThatWasCancelledBeforeTheFailureDoesNotRunAgain() throws Exception {
-        scripts.put("offer", (wf, work) -> work.a("offer") + wf.receive("never", String.class));
+        scripts.put("offer", (wf, work) -> {
+            work.a("offer");
+            wf.compensate(() -> work.b("withdraw"));
+            return wf.receive("never", String.class);
+        });
         retried(failed((wf, work) -> {
             Task<String> offer = wf.child(Scripted.class, "offer");
             wf.sleep(SECOND);

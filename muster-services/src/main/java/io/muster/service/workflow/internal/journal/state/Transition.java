@@ -358,7 +358,7 @@ final class Transition {
         } else if (run.atLevel2() && run.state == WorkflowState.PARKED && !run.compensating && run.retry < 0) {
             run.cancel = Execution.Cancel.REQUESTED;
             resume();
-        } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.retry < 0) {
+        } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.compensating && run.retry < 0) {
             // The code may have stopped on its way to the compensations that have begun.
             run.cancel = Execution.Cancel.FORCED;
             resume();
