@@ -50,6 +50,7 @@ final class MixedRun {
                 new TransferWorkload(keys, tally),
                 new WorkflowWorkload(keys, tally),
                 new RepairWorkload(keys, tally),
+                new PurchaseWorkload(keys, tally),
                 new BatchWorkload(keys, tally),
                 new PureStepWorkload(tally),
                 new QueueWorkload(tally),

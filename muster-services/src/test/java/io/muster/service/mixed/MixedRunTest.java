@@ -93,6 +93,7 @@ class MixedRunTest {
     @Tag("deep")
     void theOtherOraclesFailWithoutIdempotencyKeys() {
         assertFails(new WorkflowWorkload(Keys.OMITTED, new Tally()), "the result of order");
+        assertFails(new PurchaseWorkload(Keys.OMITTED, new Tally()), "the charges of");
         assertFails(new ChangeStreamWorkload(Keys.OMITTED, new Tally()), "the change stream");
         assertFails(new CollectionWorkload(Keys.OMITTED, new Tally()), "the counter");
         assertFails(new CoordinationWorkload(Keys.OMITTED, new Tally()), "the deliveries");
