@@ -3,7 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.Secrets;
+import io.muster.service.internal.masking.Secrets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

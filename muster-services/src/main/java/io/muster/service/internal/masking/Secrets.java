@@ -1,5 +1,6 @@
-package io.muster.service.internal;
+package io.muster.service.internal.masking;
 
+import io.muster.service.internal.Names;
 import java.util.BitSet;
 import java.util.List;
 

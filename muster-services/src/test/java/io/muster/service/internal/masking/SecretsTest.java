@@ -1,7 +1,8 @@
-package io.muster.service.internal;
+package io.muster.service.internal.masking;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.service.internal.Names;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
