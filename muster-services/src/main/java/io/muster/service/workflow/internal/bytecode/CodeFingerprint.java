@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.bytecode;
 
+import java.lang.ref.SoftReference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -25,6 +26,14 @@ public final class CodeFingerprint {
 
     private static final int LIBRARIES_OF_BEANS_MAX = 3_000;
 
+    /** The workflows of an application reach mostly the same classes. The heap can take the summaries back. */
+    private static final ClassValue<SoftReference<Optional<Summary>>> SUMMARIES = new ClassValue<>() {
+        @Override
+        protected SoftReference<Optional<Summary>> computeValue(Class<?> type) {
+            return new SoftReference<>(summarize(type));
+        }
+    };
+
     private final List<Class<?>> roots;
     private final Map<Class<?>, List<Class<?>>> producers;
     private final List<Class<?>> implementations;
@@ -32,6 +41,9 @@ public final class CodeFingerprint {
     private final ArrayDeque<Class<?>> libraries = new ArrayDeque<>();
     private final Set<String> seen = new HashSet<>();
     private long hash = 1;
+
+    /** The checksum of a class file, and the names of the classes that it refers to. */
+    private record Summary(long checksum, List<String> references) {}
 
     private CodeFingerprint(
             List<Class<?>> roots, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
@@ -104,9 +116,19 @@ public final class CodeFingerprint {
         }
     }
 
+    private static Optional<Summary> summaryOf(Class<?> type) {
+        Optional<Summary> known = SUMMARIES.get(type).get();
+        return known != null ? known : summarize(type);
+    }
+
+    private static Optional<Summary> summarize(Class<?> type) {
+        return ClassOutline.read(type)
+                .map(outline -> new Summary(outline.checksum(), List.copyOf(outline.references())));
+    }
+
     private void visit(Class<?> type) {
         hash = hash * 1_000_003 + type.getName().hashCode();
-        ClassOutline.read(type).ifPresent(outline -> {
+        summaryOf(type).ifPresent(outline -> {
             hash = hash * 1_000_003 + outline.checksum();
             outline.references().stream().filter(name -> !seen.contains(name)).forEach(name -> load(name, type)
                     .ifPresent(this::add));
