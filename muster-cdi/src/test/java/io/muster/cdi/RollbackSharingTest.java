@@ -3,6 +3,8 @@ package io.muster.cdi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.spi.SnapshotIn;
+import io.muster.spi.SnapshotOut;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +86,42 @@ class RollbackSharingTest {
 
             assertEquals(5, container.get(Covered.class).first());
             assertEquals(5, container.get(Outside.class).first());
+        }
+    }
+
+    /** Cannot be saved once it is open, because it has no account. */
+    @Replicated
+    public static class Audit {
+        private final List<Account> watched = new ArrayList<>();
+        private boolean open;
+
+        @Inject
+        Accounts accounts;
+
+        @Write
+        public void open() {
+            open = true;
+        }
+
+        @Snapshot
+        void save(SnapshotOut out) {
+            out.value("first", Long.class, open ? watched.getFirst().balance : 0L);
+        }
+
+        @Restore
+        void load(SnapshotIn in) {
+            var unused = in.value("first", Long.class);
+        }
+    }
+
+    @Test
+    void aHolderThatCannotBeSavedDoesNotFailTheWriteOfAnotherBean() {
+        try (Container container = Container.of(Accounts.class, Covered.class, Audit.class)) {
+            container.get(Covered.class).watch("anna");
+            container.get(Audit.class).open();
+            container.get(Accounts.class).add("anna", 5);
+
+            assertEquals(5, container.get(Covered.class).first());
         }
     }
 

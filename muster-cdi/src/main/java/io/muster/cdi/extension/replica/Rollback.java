@@ -2,7 +2,6 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.LiveState;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.io.ByteArrayOutputStream;
@@ -34,8 +33,8 @@ final class Rollback {
     void include(ReplicatedBean<?> bean) {
         try {
             save(scopes.withHolders(bean));
-        } catch (NotEncodableException e) {
-            // Earlier releases ran the write whatever the other beans held, so a stored entry must still run.
+        } catch (RuntimeException e) {
+            // Earlier releases ran the write even if another bean could not be saved, so a stored entry must still run.
             save(scopes.changedBy(bean));
         }
     }
