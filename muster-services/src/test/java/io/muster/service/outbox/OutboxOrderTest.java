@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.Services;
+import io.muster.service.internal.Waits;
 import io.muster.service.topic.Retention;
 import io.muster.service.workflow.StartOptions;
 import java.sql.Connection;
@@ -13,7 +15,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,28 @@ class OutboxOrderTest extends OutboxFixture {
         pass(3);
 
         assertEquals(List.of(large, large, "small"), published("t"));
+    }
+
+    @Test
+    void theBacklogOfATargetDrainsWhilePostponingItsRowsOccupiesAllThreads() throws SQLException {
+        open();
+        Host host = services().node().host();
+        AtomicBoolean blocked = new AtomicBoolean(true);
+        fails = sql -> {
+            if (sql.startsWith(UPDATE + " set due = ?, failure = ?") && sql.endsWith("due > ?)")) {
+                Waits.doneUninterruptibly(host, new CompletableFuture<>(), Duration.ofSeconds(4));
+            }
+            return blocked.get() && sql.startsWith(UPDATE + " set doubt_since");
+        };
+        List<String> items = IntStream.range(0, 150).mapToObj(Integer::toString).toList();
+        items.forEach(item -> commit(writer -> writer.publish(topic("t"), item)));
+        pass(20);
+        assertEquals(items.size(), rows());
+
+        blocked.set(false);
+        pass(60);
+
+        assertEquals(items, published("t"));
     }
 
     @Test

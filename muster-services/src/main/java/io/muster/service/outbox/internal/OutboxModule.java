@@ -75,7 +75,7 @@ public final class OutboxModule implements ServiceModule {
         OutboxTable table = new OutboxTable(connections, cluster, host);
         Relay relay = new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table));
         Workers workers =
-                new Workers(host, batch -> relay.relay(batch, running().workers()::submit));
+                new Workers(host, batch -> relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
         contexts.usePendingStarts(starts);
         // A JDBC driver may block for long, which the shared threads of the services must not.

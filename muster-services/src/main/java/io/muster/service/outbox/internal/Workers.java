@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workers {
     private static final int THREADS_MAX = 32;
+    private static final int SUCCESSOR_THREADS = THREADS_MAX / 2;
     private static final int BATCHES_MAX = 10_000;
     private static final Duration FIRST_LOOK = Duration.ofMillis(20);
 
@@ -34,7 +35,9 @@ final class Workers {
     private final Predicate<String> relay;
     private final Driver watcher;
     private final Set<String> waiting = new LinkedHashSet<>();
+    private final Set<String> successors = new LinkedHashSet<>();
     private final Set<String> running = new HashSet<>();
+    private final Set<String> runningSuccessors = new HashSet<>();
     private final Map<String, Watch> watched = new LinkedHashMap<>();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private int threads;
@@ -55,8 +58,20 @@ final class Workers {
 
     /** Relays a batch soon. If that is under way, it is repeated, because it may have looked before the commit. */
     void submit(String batch) {
+        add(waiting, batch);
+    }
+
+    /**
+     * Relays a batch whose predecessor has been delivered. Up to half of the threads take such batches first. Otherwise
+     * each row of a target's backlog would queue behind the later ones, which can only be postponed.
+     */
+    void submitSuccessor(String batch) {
+        add(successors, batch);
+    }
+
+    private void add(Set<String> queue, String batch) {
         synchronized (this) {
-            if (draining || waiting.size() >= BATCHES_MAX || !waiting.add(batch) || threads == THREADS_MAX) {
+            if (draining || queue.size() >= BATCHES_MAX || !queue.add(batch) || threads == THREADS_MAX) {
                 return;
             }
             threads++;
@@ -117,10 +132,17 @@ final class Workers {
 
     private synchronized @Nullable String next(@Nullable String finished) {
         running.remove(finished);
-        for (String batch : waiting) {
-            if (running.add(batch)) {
-                waiting.remove(batch);
-                return batch;
+        runningSuccessors.remove(finished);
+        boolean room = runningSuccessors.size() < SUCCESSOR_THREADS;
+        for (Set<String> queue : room ? List.of(successors, waiting) : List.of(waiting, successors)) {
+            for (String batch : queue) {
+                if (running.add(batch)) {
+                    waiting.remove(batch);
+                    if (successors.remove(batch)) {
+                        runningSuccessors.add(batch);
+                    }
+                    return batch;
+                }
             }
         }
         if (--threads == 0 && draining) {
@@ -141,6 +163,7 @@ final class Workers {
         Waits.doneUninterruptibly(host, drained, grace);
         synchronized (this) {
             waiting.clear();
+            successors.clear();
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,21 @@ class WorkersTest {
         cluster.sim().runFor(Duration.ofSeconds(3));
 
         assertEquals(List.of("a", "b", "a"), begun);
+    }
+
+    @Test
+    void successorsComeFirstAndLeaveHalfOfTheThreadsToOtherBatches() {
+        IntStream.range(0, 32).forEach(n -> workers.submit("first " + n));
+        cluster.sim().runFor(Duration.ofMillis(100));
+        begun.clear();
+        IntStream.range(0, 100).forEach(n -> workers.submit("other " + n));
+        IntStream.range(0, 100).forEach(n -> workers.submitSuccessor("successor " + n));
+
+        cluster.sim().runFor(Duration.ofSeconds(1));
+
+        long successors =
+                begun.stream().filter(batch -> batch.startsWith("successor")).count();
+        assertEquals(List.of(32, 16), List.of(begun.size(), (int) successors));
     }
 
     @Test
