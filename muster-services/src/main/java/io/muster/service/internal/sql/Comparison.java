@@ -30,6 +30,7 @@ final class Comparison {
 
     private static final long DONE = Long.MAX_VALUE;
     private static final Duration PAGE_TIME = Duration.ofMinutes(5);
+    private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
     private static final int NAMES_MAX = 10;
 
     private final EffectTables tables;
@@ -65,9 +66,8 @@ final class Comparison {
             }
             if (rewind.since() == 0) {
                 reportUnknown();
-            } else {
-                list(Math.max(reached, rewind.since() + 1));
             }
+            list(Math.max(reached, rewind.since() + 1));
             advance(DONE);
         }
         return new SqlSteps.Committed(Bytes.EMPTY);
@@ -79,7 +79,7 @@ final class Comparison {
             for (List<Row> page = page(from, ""); !page.isEmpty(); ) {
                 Map<StepOwner, Long> owners = new LinkedHashMap<>();
                 for (Row row : page) {
-                    if (SqlOperation.precedes(row.effect(), rewind.recovery())) {
+                    if (isAhead(row)) {
                         owners.put(ownerOf(row), row.effect().created());
                         steps++;
                     }
@@ -92,11 +92,21 @@ final class Comparison {
                 }
                 Row last = page.getLast();
                 advance(last.effect().created());
-                page = page(last.effect().created(), last.key());
+                // The steps wait meanwhile, so the rows of a cluster that was recovered long ago are not all read.
+                boolean beyond = last.effect().created() > rewind.recovery() * 1000 + CLOCK_MARGIN.toMillis();
+                page = beyond && rewind.since() == 0
+                        ? List.of()
+                        : page(last.effect().created(), last.key());
             }
         } finally {
             report();
         }
+    }
+
+    /** Without a time, only the rows that name an owner are known to be later than a state below command level 4. */
+    private boolean isAhead(Row row) {
+        return SqlOperation.precedes(row.effect(), rewind.recovery())
+                && (rewind.since() != 0 || !ownerOf(row).kind().equals(StepOwner.UNNAMED));
     }
 
     private static StepOwner ownerOf(Row row) {
@@ -136,7 +146,8 @@ final class Comparison {
             Driver.LOG.log(
                     Level.WARNING,
                     "MUSTER-1753 the database is ahead of the recovered cluster: " + steps + " SQL steps of "
-                            + rewind.shard() + " have committed after " + Instant.ofEpochMilli(rewind.since())
+                            + rewind.shard() + " have committed after "
+                            + (rewind.since() == 0 ? "its state" : Instant.ofEpochMilli(rewind.since()))
                             + ". Their SQL stays in effect. 'muster sql-ahead' lists all their owners, such as "
                             + String.join(", ", names));
         }
@@ -163,6 +174,7 @@ final class Comparison {
                     Level.WARNING,
                     "MUSTER-1754 the database may be ahead of the recovered cluster, and Muster cannot tell where,"
                             + " because " + rewind.shard() + " was recovered from a state below command level 4."
+                            + " 'muster sql-ahead' lists only the steps since the upgrade to that level."
                             + " Check the database before you start a lost execution again");
         }
     }

@@ -363,6 +363,16 @@ class JdbcStepsTest {
     }
 
     @Test
+    void aBackupFromBeforeTheUpgradeHasLostEveryStepThatNamesItsOwner() {
+        outcome(steps, step(1, "before the upgrade"));
+        outcome(steps, stepOf("lost", "r1", 0, 0, 0));
+        long recovery = System.currentTimeMillis() / 1000 + 60;
+
+        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, stepOf("lost", "r2", 0, recovery, 0)));
+        assertEquals(List.of(2, 1), List.of(rows("ledger"), rows("muster_effect where shard = 'test/ahead'")));
+    }
+
+    @Test
     void aRecoveryThatCannotBeComparedIsAnnounced() {
         steps.run(step(1, "a"), JdbcStepsTest::book);
         Database shared = new Database();
