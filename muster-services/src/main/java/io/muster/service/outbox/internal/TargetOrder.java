@@ -25,12 +25,14 @@ final class TargetOrder {
 
     /** Returns a row of an earlier batch that must take effect before a row. */
     Optional<RowId> predecessor(Row row) {
+        // Given a condition on "head" alone, PostgreSQL reads the whole table for each row that has a predecessor.
         return connections
                 .query(
                         "select batch, seq from muster_outbox o where cluster_name = ? and batch < ? and target = ?"
                                 + " and " + row.target().kinds() + " and not exists (select 1 from muster_outbox head"
                                 + " where head.cluster_name = o.cluster_name and head.batch = o.batch"
-                                + " and head.seq <= o.seq and (head.due is null or head.failure = ?))"
+                                + " and head.seq <= o.seq"
+                                + " and case when head.due is null or head.failure = ? then head.seq end <= o.seq)"
                                 + " order by batch, seq limit 1",
                         found -> new RowId(found.getString(1), found.getInt(2)),
                         cluster,
