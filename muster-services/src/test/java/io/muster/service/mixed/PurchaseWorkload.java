@@ -88,6 +88,8 @@ final class PurchaseWorkload implements Workload {
     /** The orders of each execution that a client has started, by its key. */
     private final Map<String, List<Order>> placed = new TreeMap<>();
 
+    private boolean recovered;
+
     PurchaseWorkload(Keys keys, Tally tally) {
         this.keys = keys;
         this.tally = tally;
@@ -184,6 +186,7 @@ final class PurchaseWorkload implements Workload {
     @Override
     public void recovered(Recovery recovery, Instant time) {
         placed.clear();
+        recovered = true;
     }
 
     /** The operator retries until each order has completed, or was cancelled. */
@@ -192,6 +195,10 @@ final class PurchaseWorkload implements Workload {
         if (placed.keySet().stream()
                 .allMatch(id ->
                         SETTLED.contains(execution(services, id).describe().state()))) {
+            if (recovered) {
+                // An earlier basket has lost its operator, and may wait for a parked child for ever.
+                var unused = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.TERMINATE, BASKET);
+            }
             return true;
         }
         for (String type : List.of(PURCHASE, BASKET)) {
