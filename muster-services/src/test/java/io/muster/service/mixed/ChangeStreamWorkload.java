@@ -170,7 +170,10 @@ final class ChangeStreamWorkload implements Workload {
     @Override
     public void verifyGone(Services services) {
         assertEquals(List.of(), stream(services), "events after their retention");
-        services.topics().delete(TOPIC);
+        // The first event creates the topic, and a recovery may have gone back to before it.
+        if (services.topics().list().stream().anyMatch(topic -> topic.name().equals(TOPIC))) {
+            services.topics().delete(TOPIC);
+        }
         // A group removes expired sessions and keys when it applies a command.
         group(services).call(new byte[0], WriteOptions.of(TIMEOUT));
     }
