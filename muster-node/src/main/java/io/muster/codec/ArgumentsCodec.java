@@ -46,7 +46,7 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if a value cannot be encoded; nothing has been sent
      */
     public byte[] encode(@Nullable Object[] arguments) {
-        return encode(arguments, SortOrders.Policy.REFUSE);
+        return encode(arguments, SortOrders.Policy.REFUSE, new Packer());
     }
 
     /**
@@ -56,12 +56,18 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if an argument cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable Object[] arguments) {
-        return encode(arguments, SortOrders.Policy.IGNORE);
+        return encode(arguments, SortOrders.Policy.IGNORE, new Packer());
     }
 
-    private byte[] encode(@Nullable Object[] arguments, SortOrders.Policy policy) {
-        checkCount(arguments);
+    /** Like {@link TypeCodec#withFormerJson}, for encoded arguments. */
+    public byte[] withFormerJson(byte[] encoded) {
         Packer out = new Packer();
+        out.useFormerJson();
+        return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
+    }
+
+    private byte[] encode(@Nullable Object[] arguments, SortOrders.Policy policy, Packer out) {
+        checkCount(arguments);
         out.sortOrders(policy);
         out.beSorted();
         out.tuple(arguments.length);

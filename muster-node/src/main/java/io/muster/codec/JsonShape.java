@@ -63,7 +63,14 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
 
     @Override
     public void write(Packer out, Object value) {
-        Object tree = out.sorts() ? canonical(tree(value), false) : tree(value);
+        Object tree = tree(value);
+        if (out.usesFormerJson()) {
+            // Where no type is known, all members are sorted, and so is each array that has the name of a set.
+            Object reparsed = JsonText.parse(JsonText.write(tree), LinkedHashMap::new);
+            tree = canonical(reparsed, new JsonPosition(members, null, List.of()), members.isSet(), false);
+        } else if (out.sorts()) {
+            tree = canonical(tree, false);
+        }
         if (out.sorts() && out.sortOrders() == SortOrders.Policy.REFUSE) {
             // The caller must learn now that no node could decode the value.
             try {

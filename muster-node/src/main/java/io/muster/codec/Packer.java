@@ -55,6 +55,7 @@ public final class Packer {
     private SortOrders.Policy sortOrders = SortOrders.Policy.IGNORE;
 
     private boolean sorted;
+    private boolean formerJson;
     private @Nullable Tracker tracker;
 
     /** The number of bytes that have left the buffer. */
@@ -168,6 +169,15 @@ public final class Packer {
      */
     void beSorted() {
         sorted = sink == null;
+    }
+
+    /** Makes this packer write JSON values as earlier releases did, which loses some orders and kinds of numbers. */
+    void useFormerJson() {
+        formerJson = true;
+    }
+
+    boolean usesFormerJson() {
+        return formerJson;
     }
 
     /** Returns whether this packer writes the elements of unordered collections sorted by their encoded bytes. */

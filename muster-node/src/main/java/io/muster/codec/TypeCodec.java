@@ -49,7 +49,7 @@ public final class TypeCodec<T> {
      *     order
      */
     public byte[] encode(@Nullable T value) {
-        return encode(value, SortOrders.Policy.REFUSE);
+        return encode(value, SortOrders.Policy.REFUSE, new Packer(capacity));
     }
 
     /**
@@ -59,11 +59,22 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if the value cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable T value) {
-        return encode(value, SortOrders.Policy.IGNORE);
+        return encode(value, SortOrders.Policy.IGNORE, new Packer(capacity));
     }
 
-    private byte[] encode(@Nullable T value, SortOrders.Policy policy) {
+    /**
+     * Returns the bytes that earlier releases wrote for an encoded value. They sorted more of a value that is stored as
+     * JSON, so the result serves only for a comparison.
+     *
+     * @throws MalformedValueException if the bytes are not a value of this type
+     */
+    public byte[] withFormerJson(byte[] encoded) {
         Packer out = new Packer(capacity);
+        out.useFormerJson();
+        return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
+    }
+
+    private byte[] encode(@Nullable T value, SortOrders.Policy policy, Packer out) {
         out.sortOrders(policy);
         out.beSorted();
         write(out, value);

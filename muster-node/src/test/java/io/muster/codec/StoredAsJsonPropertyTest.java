@@ -221,6 +221,21 @@ class StoredAsJsonPropertyTest {
         return new Journey(List.of(new Leg(new LinkedHashSet<>(List.of(stops)), Map.of())), 1.2345678e7);
     }
 
+    @StoredAsJson
+    public record Former(Set<String> tags, LinkedHashMap<String, Object> any) {}
+
+    @Test
+    void theFormOfEarlierReleasesCanBeDerived() {
+        TypeCodec<Former> codec = codecs.of(Former.class, "test");
+        LinkedHashMap<String, Object> any = new LinkedHashMap<>();
+        any.put("tags", List.of("b", "a"));
+        any.put("list", List.of(1.2345678e7, -0.0));
+
+        assertEquals(
+                "{\"any\":{\"list\":[12345678,0.0],\"tags\":[\"a\",\"b\"]},\"tags\":[]}",
+                UntypedJson.of(codec.withFormerJson(codec.encode(new Former(Set.of(), any))), Set.of()));
+    }
+
     @Test
     void equalSetsAndWholeDoublesKeepTheBytesOfEarlierReleases() {
         TypeCodec<Journey> codec = codecs.of(Journey.class, "test");

@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,13 +109,13 @@ final class Requests {
 
     /** Parks the run if the code that made a call now makes it with other arguments. */
     void compare(Step step, @Nullable RecordedArguments recorded, WorkflowRun.Listener listener) {
-        Function<Bytes, String> printer = step.printer;
-        if (recorded == null || printer == null || recorded.matches(step.arguments)) {
+        RecordedArguments.Callee callee = step.callee;
+        if (recorded == null || callee == null || recorded.matches(step.arguments, callee)) {
             return;
         }
         String difference =
                 "step " + step.slot + " was recorded as " + step.kind.name().toLowerCase(Locale.ROOT) + " '" + step.name
-                        + "' " + recorded.difference(step.arguments, printer);
+                        + "' " + recorded.difference(step.arguments, callee);
         if (recorded.madeBy(caller)) {
             throw tasks.halt(
                     Halt.PARKED,

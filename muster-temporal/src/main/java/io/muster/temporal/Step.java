@@ -4,6 +4,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.Promise;
@@ -37,9 +38,8 @@ final class Step {
 
     Bytes arguments = Bytes.EMPTY;
 
-    /** Shows the arguments of an activity or a child, or is null if a replay may change them. */
-    @Nullable
-    Function<Bytes, String> printer;
+    /** Understands the arguments of an activity or a child, or is null if a replay may change them. */
+    RecordedArguments.@Nullable Callee callee;
 
     /** Says why a signal is not of the awaited type, or returns null. */
     Function<Bytes, @Nullable String> mismatch = signal -> null;

@@ -177,7 +177,7 @@ final class TemporalSteps implements Steps {
         return claim(Kind.ACTIVITY, activity.name(), step -> {
             step.activity = activity;
             step.arguments = arguments;
-            step.printer = activity.checksArguments() ? activity::print : null;
+            step.callee = activity.checksArguments() ? activity : null;
             requests.attempt(step);
         });
     }
@@ -192,7 +192,7 @@ final class TemporalSteps implements Steps {
         Refusals.refuseQueue(child.options().queue());
         return claim(Kind.CHILD, child.name(), step -> {
             step.arguments = input;
-            step.printer = child::print;
+            step.callee = child;
             requests.child(step, child);
         });
     }

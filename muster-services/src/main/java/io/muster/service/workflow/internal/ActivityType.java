@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A registered activity: its options, its codecs and its code. This class is thread-safe. */
-public final class ActivityType {
+public final class ActivityType implements RecordedArguments.Callee {
 
     private static final int CAUSES_MAX = 20;
 
@@ -113,7 +113,12 @@ public final class ActivityType {
         return checksArguments;
     }
 
-    /** Returns encoded arguments as text. */
+    @Override
+    public Bytes withFormerJson(Bytes encoded) {
+        return Bytes.of(arguments.withFormerJson(encoded.array()));
+    }
+
+    @Override
     public String print(Bytes encoded) {
         if (!arguments.sensitiveFields().isEmpty()) {
             return arguments.toJson(encoded.array(), Set.of());

@@ -4,7 +4,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +18,15 @@ public record RecordedArguments(
     private static final int VALUE_MAX = 4 << 10;
     private static final int SHOWN_MAX = 600;
     private static final int BEFORE_DIFFERENCE = 100;
+
+    /** The type of an activity or workflow, which understands its encoded arguments. */
+    public interface Callee {
+        /** Returns encoded arguments as text. */
+        String print(Bytes encoded);
+
+        /** Returns encoded arguments with their JSON values in the form that earlier releases have recorded. */
+        Bytes withFormerJson(Bytes encoded);
+    }
 
     /** Records the arguments of a call that the code of a workflow makes. */
     public static RecordedArguments of(WorkflowType caller, Bytes encoded) {
@@ -41,7 +49,15 @@ public record RecordedArguments(
     }
 
     /** Returns whether a replay passes the recorded arguments. */
-    public boolean matches(Bytes actual) {
+    public boolean matches(Bytes actual, Callee callee) {
+        try {
+            return matches(actual) || matches(callee.withFormerJson(actual));
+        } catch (RuntimeException undecodable) {
+            return false;
+        }
+    }
+
+    private boolean matches(Bytes actual) {
         return value != null ? value.equals(actual) : digest == digestOf(actual);
     }
 
@@ -51,11 +67,11 @@ public record RecordedArguments(
     }
 
     /** Shows the recorded and the actual arguments, around their first difference if they are long. */
-    public String difference(Bytes actual, Function<Bytes, String> printer) {
-        String now = print(actual, printer);
+    public String difference(Bytes actual, Callee callee) {
+        String now = print(actual, callee);
         String then = value == null
                 ? "a large value with the digest " + HexFormat.of().toHexDigits(digest)
-                : print(value, printer);
+                : print(value, callee);
         int same = 0;
         while (same < Math.min(then.length(), now.length()) && then.charAt(same) == now.charAt(same)) {
             same++;
@@ -68,9 +84,9 @@ public record RecordedArguments(
         return (from == 0 ? "" : "...") + Names.shown(text.substring(from), SHOWN_MAX);
     }
 
-    private static String print(Bytes encoded, Function<Bytes, String> printer) {
+    private static String print(Bytes encoded, Callee callee) {
         try {
-            return printer.apply(encoded);
+            return callee.print(encoded);
         } catch (RuntimeException typeHasChanged) {
             return "a value of " + encoded.size() + " bytes that no longer decodes";
         }

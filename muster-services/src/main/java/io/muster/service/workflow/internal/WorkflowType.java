@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A registered workflow: its options, its codecs and its code. This class is thread-safe. */
-public final class WorkflowType {
+public final class WorkflowType implements RecordedArguments.Callee {
     private final WorkflowCatalog catalog;
     private final WorkflowOptions options;
     private final TypeCodec<Object> input;
@@ -108,7 +108,12 @@ public final class WorkflowType {
         collaborators.addAll(classes);
     }
 
-    /** Returns an encoded input as text. */
+    @Override
+    public Bytes withFormerJson(Bytes encoded) {
+        return Bytes.of(input.withFormerJson(encoded.array()));
+    }
+
+    @Override
     public String print(Bytes encoded) {
         return "(" + (input.sensitiveFields().isEmpty() ? input(encoded) : input.toJson(encoded.array(), Set.of()))
                 + ")";

@@ -229,13 +229,13 @@ abstract class ReplaySteps implements Steps {
     }
 
     /** Parks the run if the code that made a recorded call now passes other arguments. */
-    private void compare(@Nullable Slot row, Bytes actual, Function<Bytes, String> printer) {
+    private void compare(@Nullable Slot row, Bytes actual, RecordedArguments.Callee callee) {
         RecordedArguments recorded = row == null ? null : row.arguments();
-        if (row == null || recorded == null || recorded.matches(actual)) {
+        if (row == null || recorded == null || recorded.matches(actual, callee)) {
             return;
         }
         String difference = "slot " + (next - 1) + " records " + Slot.describe(row.kind(), row.name()) + " "
-                + recorded.difference(actual, printer);
+                + recorded.difference(actual, callee);
         if (recorded.madeBy(workflow)) {
             throw park(difference + ". The code has not changed, so it is not deterministic: look for a loop over an"
                     + " unordered collection, a setting, or state outside the workflow");
@@ -252,7 +252,7 @@ abstract class ReplaySteps implements Steps {
     public final int activity(ActivityType type, Bytes arguments) {
         Slot row = claim(HistoryEntry.Kind.ACTIVITY, type.name());
         if (type.checksArguments()) {
-            compare(row, arguments, type::print);
+            compare(row, arguments, type);
         }
         if (row == null && !execution().beforeCut(next - 1)) {
             row = repeat(next - 1, HistoryEntry.Kind.ACTIVITY, type.name(), arguments);
@@ -293,7 +293,7 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final int child(WorkflowType type, Bytes childInput) {
         Slot row = claim(HistoryEntry.Kind.CHILD, type.name());
-        compare(row, childInput, type::print);
+        compare(row, childInput, type);
         if (row == null && repeat(next - 1, HistoryEntry.Kind.CHILD, type.name(), childInput) == null) {
             String queue = type.options().queue();
             requireQueues(queue);
