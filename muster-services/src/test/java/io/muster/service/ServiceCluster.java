@@ -92,6 +92,13 @@ public final class ServiceCluster implements AutoCloseable {
         return result;
     }
 
+    /** Forces a new cluster from the data of one node, and starts all nodes again. */
+    public void recoverFrom(String survivor) {
+        sim.forceNewCluster(survivor);
+        sim.ids().forEach(sim::restart);
+        sim.runFor(Duration.ofSeconds(10));
+    }
+
     /** Injects one random fault, lets it last for a while, and ends it. */
     public void strike(SplittableRandom random) {
         String node = sim.ids().get(random.nextInt(3));

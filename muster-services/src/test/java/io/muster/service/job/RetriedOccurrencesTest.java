@@ -9,7 +9,10 @@ import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retried jobs obey their queue, and the overlap rule of their stored schedule. */
@@ -39,6 +42,32 @@ class RetriedOccurrencesTest extends JobFixture {
         long retried = retryAll(Overlap.SKIP);
         pass(8);
         assertEquals(retried, repeatedStarts());
+        int before = starts.size();
+        pass(4);
+        assertTrue(starts.size() > before);
+        assertEquals(1, mostAtOnce());
+    }
+
+    @Test
+    @Tag("deep")
+    void theirTurnsOutliveSnapshotsAndARestartOfAllNodes() {
+        properties.put("muster.snapshot.entries", "2");
+        assertAllGetTheirTurn(this::restartAll);
+    }
+
+    @Test
+    @Tag("deep")
+    void theirTurnsOutliveARecovery() {
+        assertAllGetTheirTurn(() -> cluster.recoverFrom("n1"));
+    }
+
+    private void assertAllGetTheirTurn(Runnable outage) {
+        long retried = retryAll(Overlap.SKIP);
+        pass(0.3);
+        outage.run();
+        pass(15);
+        Map<String, Long> runs = starts.stream().collect(Collectors.groupingBy(Start::key, Collectors.counting()));
+        assertTrue(runs.values().stream().filter(count -> count > 1).count() >= retried, runs::toString);
         int before = starts.size();
         pass(4);
         assertTrue(starts.size() > before);

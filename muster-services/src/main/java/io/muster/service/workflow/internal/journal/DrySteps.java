@@ -52,7 +52,7 @@ final class DrySteps extends ReplaySteps {
 
     @Override
     @Nullable
-    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments) {
+    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked) {
         return null;
     }
 

@@ -30,6 +30,15 @@ final class FormerStepMatcher {
 
     private record Call(HistoryEntry.Kind kind, String name, long arguments) {}
 
+    /** A call that the code makes now. Its arguments are {@code checked} if every replay must repeat them. */
+    record Made(
+            int slot,
+            HistoryEntry.Kind kind,
+            String name,
+            RecordedArguments arguments,
+            Bytes encoded,
+            boolean checked) {}
+
     FormerStepMatcher(List<FormerSteps.Step> steps) {
         for (FormerSteps.Step step : steps) {
             Slot row = step.row();
@@ -42,19 +51,34 @@ final class FormerStepMatcher {
         }
     }
 
-    /** Returns the command by which a call repeats a step, or empty for a new effect. No step is repeated twice. */
-    Optional<JournalCommand.Repeat> take(
-            int slot, HistoryEntry.Kind kind, String name, RecordedArguments arguments, Bytes encoded) {
-        List<FormerSteps.Step> here = untaken(byPlace.get(new Place(kind, name, slot)));
+    /**
+     * Returns the command by which a call repeats a step, or empty for a new effect. No step is repeated twice.
+     *
+     * @param mayHaveBegun whether the call may have been in flight at the latest retry. It then keeps the key of its
+     *     slot, unless an earlier retry has taken a step out of that slot and the code has not reached it since
+     */
+    Optional<JournalCommand.Repeat> take(Made call, boolean mayHaveBegun) {
+        List<FormerSteps.Step> here = untaken(byPlace.get(new Place(call.kind(), call.name(), call.slot())));
+        Call same = new Call(call.kind(), call.name(), call.arguments().digest());
         return here.stream()
-                .filter(step -> step.hasArguments(arguments))
+                .filter(step -> step.hasArguments(call.arguments()))
                 .findFirst()
-                .or(() -> untaken(byCall.get(new Call(kind, name, arguments.digest()))).stream()
-                        .findFirst())
+                .or(() ->
+                        untaken(mayHaveBegun ? null : byCall.get(same)).stream().findFirst())
                 .or(() -> here.stream().filter(FormerSteps.Step::beforeFailure).findFirst())
                 .filter(step -> step.use() != FormerSteps.Use.NONE && taken.add(step.id()))
-                .map(step -> new JournalCommand.Repeat(
-                        slot, step.id(), arguments, kind == HistoryEntry.Kind.CHILD ? encoded : Bytes.EMPTY));
+                .map(step -> repetition(call, step));
+    }
+
+    private static JournalCommand.Repeat repetition(Made call, FormerSteps.Step step) {
+        // Unchecked arguments may differ in every replay, so a difference is no reason to run the step again.
+        RecordedArguments recorded = step.row().arguments();
+        boolean asRecorded = !call.checked() && step.use() == FormerSteps.Use.OUTCOME;
+        return new JournalCommand.Repeat(
+                call.slot(),
+                step.id(),
+                asRecorded && recorded != null ? recorded : call.arguments(),
+                call.kind() == HistoryEntry.Kind.CHILD ? call.encoded() : Bytes.EMPTY);
     }
 
     private List<FormerSteps.Step> untaken(@Nullable Deque<FormerSteps.Step> steps) {

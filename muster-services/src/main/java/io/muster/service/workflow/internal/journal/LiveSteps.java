@@ -141,15 +141,16 @@ final class LiveSteps extends ReplaySteps {
 
     @Override
     @Nullable
-    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments) {
-        if (!execution.extras().mayRepeatAt(slot) || mode(slot) != Execution.Mode.CANCELLABLE) {
+    Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked) {
+        if (execution.extras().round() == 0 || mode(slot) != Execution.Mode.CANCELLABLE) {
             return null;
         }
         if (former == null) {
             former = new FormerStepMatcher(
                     Objects.requireNonNull(readState(tables -> tables.attachments.former.of(key))));
         }
-        former.take(slot, kind, name, record(arguments), arguments).ifPresent(this::write);
+        var call = new FormerStepMatcher.Made(slot, kind, name, record(arguments), arguments, checked);
+        former.take(call, execution.extras().mayHaveBegun(slot)).ifPresent(this::write);
         return recorded(slot);
     }
 

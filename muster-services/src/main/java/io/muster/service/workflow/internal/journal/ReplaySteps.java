@@ -74,7 +74,7 @@ abstract class ReplaySteps implements Steps {
     }
 
     /** Lets a call without a row repeat a step from before a retry, if there is one. Returns its row then, or null. */
-    abstract @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments);
+    abstract @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked);
 
     /** Reports that changed code passes other arguments than the journal has. */
     abstract void warn(String difference);
@@ -255,7 +255,7 @@ abstract class ReplaySteps implements Steps {
             compare(row, arguments, type);
         }
         if (row == null && !execution().beforeCut(next - 1)) {
-            row = repeat(next - 1, HistoryEntry.Kind.ACTIVITY, type.name(), arguments);
+            row = repeat(next - 1, HistoryEntry.Kind.ACTIVITY, type.name(), arguments, type.checksArguments());
         }
         if ((row == null || !row.done()) && !execution().beforeCut(next - 1)) {
             requireQueues(type.options().queue());
@@ -294,7 +294,7 @@ abstract class ReplaySteps implements Steps {
     public final int child(WorkflowType type, Bytes childInput) {
         Slot row = claim(HistoryEntry.Kind.CHILD, type.name());
         compare(row, childInput, type);
-        if (row == null && repeat(next - 1, HistoryEntry.Kind.CHILD, type.name(), childInput) == null) {
+        if (row == null && repeat(next - 1, HistoryEntry.Kind.CHILD, type.name(), childInput, true) == null) {
             String queue = type.options().queue();
             requireQueues(queue);
             add(new JournalCommand.StartChild(

@@ -11,6 +11,7 @@ import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What retries, restarts and bulk cancellations do to children. */
@@ -46,6 +47,31 @@ class RepairOfChildrenTest extends RetryFixture {
         assertRuns("try1", 2, 1);
     }
 
+    @Test
+    void aParallelStepKeepsItsKeyThroughARetryThatDoesNotReachIt() throws Exception {
+        Script pay = (wf, work) -> {
+            Task<Integer> charge = wf.start(() -> work.flaky(partnerUp ? 0 : 99));
+            work.b("mail");
+            return "paid " + charge.join();
+        };
+        scripts.put("pay", pay);
+        var run = failed((wf, work) -> wf.child(Scripted.class, "pay").join());
+        var child =
+                workflows.execution("script", run.details().steps().getFirst().key());
+        scripts.put("pay", (wf, work) -> {
+            throw new IllegalStateException("a faulty deployment");
+        });
+        run.retry();
+        reach(child, WorkflowState.PARKED);
+        child.terminate("to deploy again");
+        reach(run, WorkflowState.FAILED);
+        scripts.put("pay", pay);
+        run.retry();
+        assertEquals("paid 1", run.join(LIMIT));
+        assertRuns("try1", 2, 1);
+        assertRuns("mail", 1, 1);
+    }
+
     private WorkflowHandle<String> failedBesideACourier() {
         scripts.put("courier", (wf, work) -> {
             work.b("notify");
@@ -77,6 +103,34 @@ class RepairOfChildrenTest extends RetryFixture {
         assertEquals(List.of("reserve", "book", "unbook", "reserve", "book"), bookings());
         assertRuns("book", 2, 2);
         assertRuns("notify", 1, 1);
+    }
+
+    @Test
+    @Tag("deep")
+    void aRetryThatWaitsForAChildOutlivesSnapshotsAndARestartOfAllNodes() throws Exception {
+        properties.put("muster.snapshot.entries", "2");
+        failedBesideACourier().retry();
+        pass(Duration.ofMillis(500));
+        assertEquals("booked", restartAll("order").join(LIMIT));
+        assertRetriedAfterTheCourier();
+    }
+
+    @Test
+    @Tag("deep")
+    void aRetryThatWaitsForAChildOutlivesARecovery() throws Exception {
+        failedBesideACourier().retry();
+        pass(Duration.ofMillis(500));
+        cluster.recoverFrom("n1");
+        assertEquals(
+                "booked",
+                cluster.on("n1").workflows().handle(Scripted.class, "order").join(LIMIT));
+        assertRetriedAfterTheCourier();
+    }
+
+    private void assertRetriedAfterTheCourier() {
+        assertEquals(List.of("reserve", "book", "unbook", "reserve", "book"), bookings());
+        assertRuns("notify", 1, 1);
+        assertRuns("try1", 2, 1);
     }
 
     @Test

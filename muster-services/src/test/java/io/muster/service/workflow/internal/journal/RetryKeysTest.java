@@ -33,6 +33,20 @@ class RetryKeysTest extends RetryFixture {
     }
 
     @Test
+    void aStepWhoseUncheckedArgumentsVaryKeepsItsOutcome() throws Exception {
+        var run = failed((wf, work) -> {
+            work.a("reserve");
+            wf.compensate(() -> work.b("release"));
+            work.note("effects so far: " + effects.size());
+            charge(work);
+            return "done";
+        });
+        run.retry();
+        assertEquals("done", run.join(LIMIT));
+        assertEquals(1, metric("muster_activity_attempts_total{activity=\"Work.note\""));
+    }
+
+    @Test
     @Tag("deep")
     void keysOutliveARetryThatFailsEarlierAndARestartOfAllNodes() throws Exception {
         WorkflowHandle<String> run = failed((wf, work) -> {

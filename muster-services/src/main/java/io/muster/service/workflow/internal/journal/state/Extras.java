@@ -164,9 +164,9 @@ public record Extras(
         return new Extras(given, round, earlierRounds, nextCompensations, nextPoint, tail, awaitsTurn);
     }
 
-    /** Returns whether a step in a slot may repeat a former one. An activity that was in flight has its key. */
-    public boolean mayRepeatAt(int slot) {
-        return round > 0 && !earlierRounds.containsKey(slot);
+    /** Returns whether a slot had no row at the latest retry, so that an activity may have been in flight there. */
+    public boolean mayHaveBegun(int slot) {
+        return earlierRounds.containsKey(slot);
     }
 
     Extras withTurn(ScheduleRef schedule, boolean awaited) {
