@@ -137,6 +137,21 @@ class InterruptedActivityTest extends JournalFixture {
     }
 
     @Test
+    void anAttemptThatReturnsAtAShutdownRunsAgain() throws Exception {
+        properties.put("muster.shutdown.grace", "500ms");
+        deploy(ActivityOptions.DEFAULT);
+        String key = enqueue(Manner.CLEARS_THE_FLAG).describe().key();
+        pass(SECOND);
+        cluster.sim().stop(cluster.sim().leader(SHARD));
+        pass(Duration.ofSeconds(3));
+        @SuppressWarnings("serial") // the reference only names the job
+        WorkflowExecution job =
+                cluster.on(cluster.other()).jobs().of(Mailing::send).handle(key);
+        assertEquals(WorkflowState.RUNNING, job.describe().state());
+        assertEquals(WorkflowState.COMPLETED, end(job));
+    }
+
+    @Test
     void anSqlStepThatReturnsAtAShutdownCommitsNothingAndRunsAgain() throws Exception {
         properties.put("muster.shutdown.grace", "500ms");
         try (Connection connection = createLetters()) {
