@@ -168,7 +168,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has activities that hang and ignore their interrupt. See MUSTER-1730 in its log."
+          summary: "{{ $labels.instance }} has activities that hang and ignore their interrupt. See MUSTER-0905 in its log."
 
       - alert: MusterCertificateExpiring
         expr: muster_tls_certificate_expiry_seconds < 7 * 86400 # lower this for short-lived certificates

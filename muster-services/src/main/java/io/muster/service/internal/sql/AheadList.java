@@ -61,7 +61,7 @@ public record AheadList(DataSource source, String cluster, Host host) {
         });
         if (result instanceof SqlSteps.Stalled stalled) {
             throw new ServiceException(
-                    "MUSTER-1755",
+                    "MUSTER-0985",
                     ServiceException.Reason.UNAVAILABLE,
                     "the database has failed a statement on muster_effect, so repeat the call: " + stalled.reason());
         }

@@ -75,7 +75,7 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
             throws SQLException {
         if (returnTo(connection, home) && !last) {
             // The flush would go to the wrong schema, and after it Muster can no longer reach the connection.
-            throw new SQLException("MUSTER-1751 the @Transactional method has returned with another schema selected"
+            throw new SQLException("MUSTER-0981 the @Transactional method has returned with another schema selected"
                     + " than '" + home + "': flush in the method, and select that schema again before it returns");
         }
         return Statements.execute(connection, update, values);

@@ -61,7 +61,7 @@ final class Repetitions {
             return null;
         }
         return new SQLException(
-                "MUSTER-1750 the step has run " + used.runs() + " times without a commit, although the database is"
+                "MUSTER-0980 the step has run " + used.runs() + " times without a commit, although the database is"
                         + " reachable. The last error is: " + Names.shown(UserFailures.describe(used.cause()), 300),
                 used.cause());
     }

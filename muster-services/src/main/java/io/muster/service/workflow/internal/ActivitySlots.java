@@ -230,7 +230,7 @@ public final class ActivitySlots {
     public synchronized String describeWait(String node) {
         int kept = abandoned - abandonedMax();
         return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")"
-                + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-1730" : "");
+                + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-0905" : "");
     }
 
     synchronized long abandoned() {

@@ -103,8 +103,8 @@ public final class WorkflowMonitor {
 
     private void abandoned(ActivitySlots.Holder attempt, Throwable where) {
         log.warn(
-                "MUSTER-1730" + attempt.activity(),
-                "MUSTER-1730 activity '" + attempt.activity() + "' of workflow " + attempt.workflowKey()
+                "MUSTER-0905" + attempt.activity(),
+                "MUSTER-0905 activity '" + attempt.activity() + "' of workflow " + attempt.workflowKey()
                         + " has ignored its interrupt for " + ActivitySlots.GRACE.toSeconds()
                         + " s, and its thread is abandoned. This node has " + slots.abandoned()
                         + " such threads, and those beyond " + slots.abandonedMax()

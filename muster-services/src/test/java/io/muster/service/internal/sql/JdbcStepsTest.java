@@ -386,9 +386,9 @@ class JdbcStepsTest {
                 || codes.add(line.getMessage().substring(0, 11)));
         try {
             Await.until("it ends", LONG, () -> steps.compare(new SqlSteps.Rewind("shard", 2, recovery, 0)));
-            assertEquals(List.of("MUSTER-1754"), codes);
+            assertEquals(List.of("MUSTER-0984"), codes);
             Await.until("it ends", LONG, () -> renamed.compare(new SqlSteps.Rewind("shard", 2, recovery, 1)));
-            assertEquals(List.of("MUSTER-1754", "MUSTER-1756"), codes);
+            assertEquals(List.of("MUSTER-0984", "MUSTER-0986"), codes);
         } finally {
             log.setFilter(null);
         }

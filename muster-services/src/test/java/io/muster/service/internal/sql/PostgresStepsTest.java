@@ -259,7 +259,7 @@ class PostgresStepsTest extends JdbcStepsTest {
     void aStepThatAlwaysLosesItsConnectionFails() {
         Map.Entry<Throwable, Integer> failure =
                 failureOfRepeated(statement("select pg_terminate_backend(pg_backend_pid())"));
-        assertTrue(failure.getKey().getMessage().startsWith("MUSTER-1750"), failure::toString);
+        assertTrue(failure.getKey().getMessage().startsWith("MUSTER-0980"), failure::toString);
         assertEquals(5, failure.getValue());
     }
 

@@ -246,7 +246,7 @@ class SqlRestoreTest {
                             .map(it -> it.kind() + " " + it.type() + "/" + it.key() + " " + it.lost())
                             .toList());
             String id = ahead.get(1).id();
-            assertTrue(again.describe().failure().matches(".*MUSTER-1752.*" + id + ".*"), again.describe()::failure);
+            assertTrue(again.describe().failure().matches(".*MUSTER-0982.*" + id + ".*"), again.describe()::failure);
 
             send(restored, "POST", "sql/ahead/dismiss", "id=" + id);
             again.resume();

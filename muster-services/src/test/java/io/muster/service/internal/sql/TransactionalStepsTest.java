@@ -125,7 +125,7 @@ class TransactionalStepsTest {
             connection.setSchema("TENANT");
             return JdbcStepsTest.ONE;
         }));
-        assertTrue(refused.getMessage().startsWith("MUSTER-1751"), refused::toString);
+        assertTrue(refused.getMessage().startsWith("MUSTER-0981"), refused::toString);
     }
 
     @Test
@@ -136,7 +136,7 @@ class TransactionalStepsTest {
         for (int run = 0; run < 5; run++) {
             assertInstanceOf(SqlSteps.Stalled.class, run());
         }
-        assertTrue(failure(run()).getMessage().startsWith("MUSTER-1750"));
+        assertTrue(failure(run()).getMessage().startsWith("MUSTER-0980"));
 
         for (int run = 0; run < 4; run++) {
             assertInstanceOf(SqlSteps.Stalled.class, run());

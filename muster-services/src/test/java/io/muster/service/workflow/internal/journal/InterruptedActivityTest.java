@@ -133,7 +133,7 @@ class InterruptedActivityTest extends JournalFixture {
             assertTrue(job.describe().failure().contains("did not finish within PT1S"), job.describe()::toString);
             assertEquals(2, job.history().getFirst().attempts());
         }
-        assertEquals(List.of(), logged("MUSTER-1730"));
+        assertEquals(List.of(), logged("MUSTER-0905"));
     }
 
     @Test
@@ -195,7 +195,7 @@ class InterruptedActivityTest extends JournalFixture {
         pass(Duration.ofSeconds(2));
         assertEquals(WorkflowState.COMPLETED, end(enqueue(Manner.QUICK)));
         assertEquals(List.of(4L, 0L), abandonedAndRunning());
-        LogRecord line = logged("MUSTER-1730").getFirst();
+        LogRecord line = logged("MUSTER-0905").getFirst();
         assertTrue(line.getMessage().contains("'job:Mailing.send'"), line::getMessage);
         assertTrue(List.of(line.getThrown().getStackTrace()).toString().contains("Mailing.hang"));
 
@@ -209,7 +209,7 @@ class InterruptedActivityTest extends JournalFixture {
         assertEquals(WorkflowState.COMPLETED, end(waiting));
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(0L, 0L), abandonedAndRunning());
-        assertEquals(5, logged("MUSTER-1730").size());
+        assertEquals(5, logged("MUSTER-0905").size());
     }
 
     @Test
