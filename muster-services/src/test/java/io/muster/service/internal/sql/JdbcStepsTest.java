@@ -382,7 +382,7 @@ class JdbcStepsTest {
         long recovery = System.currentTimeMillis() / 1000 + 60;
         List<String> codes = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Driver.LOG.getName());
-        log.setFilter(line -> !line.getMessage().startsWith("MUSTER-175")
+        log.setFilter(line -> !line.getMessage().startsWith("MUSTER-098")
                 || codes.add(line.getMessage().substring(0, 11)));
         try {
             Await.until("it ends", LONG, () -> steps.compare(new SqlSteps.Rewind("shard", 2, recovery, 0)));
