@@ -26,11 +26,6 @@ final class DeadLetterVerbs implements Runnable {
         cli.output.table(all, "id=messageId", "type", "entity=entityId", "method", "since", "deliveries", "failure");
     }
 
-    @Command(name = "requeue", description = "Delivers a dead letter again.")
-    void requeue(@Parameters(paramLabel = "ID") String id) {
-        cli.output.change(id + " is queued", () -> cli.client().requeue(id));
-    }
-
     @Command(name = "drop", description = "Deletes a dead letter permanently.")
     void drop(
             @Parameters(paramLabel = "ID") String id,

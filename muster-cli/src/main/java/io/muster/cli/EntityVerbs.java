@@ -2,7 +2,6 @@ package io.muster.cli;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The verb {@code entities}. */
 @Command(name = "entities", description = "Lists the largest saved states of entities, or deletes one.")
@@ -22,11 +21,5 @@ final class EntityVerbs implements Runnable {
     @Override
     public void run() {
         cli.output.table(cli.client().largestStates(shard, limit), "type", "entity=entityId", "shard", "bytes");
-    }
-
-    @Command(name = "delete-state", description = "Deletes the saved state of an entity permanently.")
-    void deleteState(@Parameters(paramLabel = "TYPE") String type, @Parameters(paramLabel = "ID") String id) {
-        cli.output.change("the state of " + type + " " + id + " is deleted", () -> cli.client()
-                .deleteState(type, id));
     }
 }

@@ -75,6 +75,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new OutboxVerbs(cli))
                 .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
+        DeclaredVerb.addAll(cli, line);
         line.getCommandSpec()
                 .version("muster "
                         + Objects.requireNonNullElse(

@@ -5,7 +5,6 @@ import io.muster.service.outbox.OutboxDeadLetter;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 /** The verb {@code outbox}. */
 @Command(name = "outbox", description = "Lists, retries or drops the dead letters of the outbox.")
@@ -28,15 +27,5 @@ final class OutboxVerbs implements Runnable {
             all.addAll(outbox().deadLetters(all.getLast().id()));
         }
         cli.output.table(all, "id", "kind", "target", "created", "waiting", "failure");
-    }
-
-    @Command(name = "retry", description = "Relays a dead letter again.")
-    void retry(@Parameters(paramLabel = "ID") String id) {
-        cli.output.change(id + " is due", () -> outbox().retry(id));
-    }
-
-    @Command(name = "drop", description = "Deletes a dead letter, and releases the later rows of its transaction.")
-    void drop(@Parameters(paramLabel = "ID") String id) {
-        cli.output.change(id + " is deleted", () -> outbox().drop(id));
     }
 }

@@ -104,25 +104,4 @@ final class QueueVerbs implements Runnable {
         QueueOperations.QueueInfo queue = operations().changeLimits(name, limits.change(), create);
         print(queue, List.of(queue));
     }
-
-    @Command(name = "reset", description = "Returns to the configured limits.")
-    void reset(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(
-                "the limits of " + name + " are reset", () -> operations().resetLimits(name));
-    }
-
-    @Command(name = "pause", description = "Stops granting slots.")
-    void pause(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is paused", () -> operations().pause(name));
-    }
-
-    @Command(name = "resume", description = "Ends a pause.")
-    void resume(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is active", () -> operations().resume(name));
-    }
-
-    @Command(name = "delete", description = "Removes a queue that has no work.")
-    void delete(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is deleted", () -> operations().delete(name));
-    }
 }

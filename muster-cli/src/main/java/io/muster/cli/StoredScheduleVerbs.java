@@ -181,25 +181,4 @@ final class StoredScheduleVerbs implements Runnable {
         cli.output.change(
                 "the backfill of " + name + " has begun", () -> operations().backfill(name, first, last));
     }
-
-    @Command(name = "cancel-backfill", description = "Ends a backfill.")
-    void cancelBackfill(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(
-                "the backfill of " + name + " has ended", () -> operations().cancelBackfill(name));
-    }
-
-    @Command(name = "pause", description = "Stops starting occurrences.")
-    void pause(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is paused", () -> operations().pause(name));
-    }
-
-    @Command(name = "resume", description = "Ends a pause.")
-    void resume(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is active", () -> operations().resume(name));
-    }
-
-    @Command(name = "delete", description = "Removes a schedule; its executions continue.")
-    void delete(@Parameters(paramLabel = "NAME") String name) {
-        cli.output.change(name + " is deleted", () -> operations().delete(name));
-    }
 }

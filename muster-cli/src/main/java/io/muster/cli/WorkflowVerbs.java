@@ -160,16 +160,6 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         });
     }
 
-    @Command(name = "restart", description = "Runs a closed or parked execution again from the top.")
-    void restart(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
-        cli.output.change("the execution is restarted", () -> operations().restart(name, key));
-    }
-
-    @Command(name = "delete", description = "Deletes a closed execution, so that its key is free.")
-    void delete(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
-        cli.output.change("the execution is deleted", () -> operations().delete(name, key));
-    }
-
     @Command(name = "cancel", description = "Cancels executions; their compensations run.")
     void cancel(@Mixin WorkflowTarget target) throws InterruptedException {
         if (target.name == null) {
@@ -192,10 +182,5 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         }
         target.apply(cli, WorkflowSearch.Action.TERMINATE, "the execution is terminated", (name, key) -> cli.client()
                 .terminateWorkflow(name, key, reason));
-    }
-
-    @Command(name = "resume", description = "Replays a parked execution.")
-    void resume(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
-        cli.output.change("the execution is resumed", () -> cli.client().resumeWorkflow(name, key));
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.management;
 
 import io.muster.Outcome;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -94,7 +95,7 @@ public final class BeanOperations {
 
     /** {@return the beans with their fields} */
     public List<BeanInfo> list() {
-        return endpoints.list(BeanInfo.class, "beans", "group", group, "local", local);
+        return endpoints.list(BeanInfo.class, Operation.BEANS.with(group, local));
     }
 
     /**
@@ -107,21 +108,7 @@ public final class BeanOperations {
      * @return the page, which also ends after about 1 MiB
      */
     public Page page(String bean, String field, int offset, int limit) {
-        return page(endpoints.get(
-                Map.class,
-                "beans/entries",
-                "bean",
-                bean,
-                "field",
-                field,
-                "offset",
-                offset,
-                "limit",
-                limit,
-                "group",
-                group,
-                "local",
-                local));
+        return page(endpoints.value(Map.class, Operation.BEANS_ENTRIES.with(bean, field, offset, limit, group, local)));
     }
 
     /**
@@ -133,8 +120,7 @@ public final class BeanOperations {
      * @return the entry, or nothing if the key is absent
      */
     public Optional<Entry> find(String bean, String field, String key) {
-        Map<?, ?> found = endpoints.get(
-                Map.class, "beans/entry", "bean", bean, "field", field, "key", key, "group", group, "local", local);
+        Map<?, ?> found = endpoints.value(Map.class, Operation.BEANS_ENTRY.with(bean, field, key, group, local));
         return page(found).entries().stream().findFirst();
     }
 
@@ -164,7 +150,7 @@ public final class BeanOperations {
      * @throws ManagementException also if the download breaks off, in which case {@code out} has only a part
      */
     public void export(String bean, OutputStream out, DoubleConsumer progress) throws IOException {
-        try (InputStream in = endpoints.open("POST", "beans/export", "bean", bean, "group", group, "local", local)) {
+        try (InputStream in = endpoints.open(Operation.BEANS_EXPORT.with(bean, group, local))) {
             byte[] chunk = new byte[CHUNK_BYTES];
             int count = read(in, chunk, bean);
             Matcher head = LINES.matcher(new String(chunk, 0, count, StandardCharsets.UTF_8));

@@ -5,6 +5,8 @@ import io.muster.Outcome;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.operations.Requests;
 import io.muster.service.management.internal.ManagementApi;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +34,8 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a request to the first of several nodes that runs and takes it. */
-record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout, Consumer<String> warnings) {
+record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout, Consumer<String> warnings)
+        implements Requests {
     /** Lets the node report its own timeout, which says more. */
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
@@ -70,27 +73,25 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         return new Endpoints(http, addresses, token, limit, warnings);
     }
 
-    <T> T get(Class<T> type, String path, @Nullable Object... parameters) {
-        return read(open("GET", path, parameters), parsed -> Json.as(parsed, type));
+    <T> T value(Class<T> type, Operation.Call call) {
+        return read(open(call), parsed -> Json.as(parsed, type));
     }
 
-    <T> List<T> list(Class<T> type, String path, @Nullable Object... parameters) {
-        return read(open("GET", path, parameters), parsed -> {
+    @Override
+    public <T> List<T> list(Class<T> type, Operation.Call call) {
+        return read(open(call), parsed -> {
             List<?> list = Json.as(parsed, List.class);
             return list.stream().map(each -> Json.as(each, type)).toList();
         });
     }
 
-    void post(String path, @Nullable Object... parameters) {
-        read(open("POST", path, parameters), parsed -> Json.as(parsed, Map.class));
+    @Override
+    public void run(Operation.Call call) {
+        read(open(call), parsed -> Json.as(parsed, Map.class));
     }
 
-    <T> T post(Class<T> type, String path, @Nullable Object... parameters) {
-        return read(open("POST", path, parameters), parsed -> Json.as(parsed, type));
-    }
-
-    String download(String path, @Nullable Object... parameters) {
-        return readText(open("POST", path, parameters), text -> text);
+    String download(Operation.Call call) {
+        return readText(open(call), text -> text);
     }
 
     private <T> T read(InputStream body, Function<@Nullable Object, T> convert) {
@@ -120,7 +121,8 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     }
 
     /** Repeats a change on another node only if it has certainly had no effect. */
-    InputStream open(String method, String path, @Nullable Object... parameters) {
+    InputStream open(Operation.Call call) {
+        String method = call.operation().method();
         List<String> failures = new ArrayList<>();
         ManagementException refused = null;
         Deque<URI> unasked = new ArrayDeque<>(addresses);
@@ -128,8 +130,8 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         while (!unasked.isEmpty() || !doubtful.isEmpty()) {
             URI address = next(unasked, doubtful);
             try {
-                HttpResponse<InputStream> response = http.send(
-                        request(address, method, path, parameters), HttpResponse.BodyHandlers.ofInputStream());
+                HttpResponse<InputStream> response =
+                        http.send(request(address, call), HttpResponse.BodyHandlers.ofInputStream());
                 InputStream body = new TimedInput(response.body(), timeout.plus(MARGIN));
                 if (response.statusCode() == 200) {
                     response.headers().firstValue(ManagementApi.MINORITY).ifPresent(this::warnOfMinority);
@@ -192,7 +194,7 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     }
 
     private Probe probe(URI address) {
-        var answer = http.sendAsync(request(address, "GET", "node"), HttpResponse.BodyHandlers.ofString());
+        var answer = http.sendAsync(request(address, Operation.NODE.with()), HttpResponse.BodyHandlers.ofString());
         try {
             HttpResponse<String> response = answer.get(Waits.min(PROBE, timeout).toMillis(), TimeUnit.MILLISECONDS);
             if (response.statusCode() != 200) {
@@ -214,20 +216,21 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         }
     }
 
-    private HttpRequest request(URI address, String method, String path, @Nullable Object... parameters) {
-        StringBuilder target = new StringBuilder(path)
+    private HttpRequest request(URI address, Operation.Call call) {
+        List<@Nullable Object> parameters = call.arguments();
+        StringBuilder target = new StringBuilder(call.operation().path())
                 .append("?timeout=")
                 .append(timeout.toMillis())
                 .append("ms");
         StringJoiner body = new StringJoiner(",", "{", "}").setEmptyValue("");
-        for (int i = 0; i < parameters.length; i += 2) {
-            Object value = parameters[i + 1];
+        for (int i = 0; i < parameters.size(); i += 2) {
+            Object value = parameters.get(i + 1);
             if (value instanceof Value document) {
-                body.add(Json.write(parameters[i]) + ":" + document.json());
+                body.add(Json.write(parameters.get(i)) + ":" + document.json());
             } else if (value != null) {
                 for (Object each : value instanceof List<?> several ? several : List.of(value)) {
                     target.append('&')
-                            .append(parameters[i])
+                            .append(parameters.get(i))
                             .append('=')
                             .append(URLEncoder.encode(each.toString(), StandardCharsets.UTF_8)
                                     .replace("+", "%20"));
@@ -236,7 +239,7 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         }
         HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target.toString()))
                 .method(
-                        method,
+                        call.operation().method(),
                         body.length() == 0
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(body.toString()))

@@ -1,5 +1,6 @@
 package io.muster.service.management;
 
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.workflow.StartOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +47,12 @@ public final class JobOperations {
 
     /** {@return the kinds of jobs that the first node that answers declares, or that have executions} */
     public List<JobInfo> list() {
-        return endpoints.list(JobInfo.class, "jobs");
+        return endpoints.list(JobInfo.class, Operation.JOBS.with());
     }
 
     /** {@return the open or scheduled jobs whose code the first node that answers lacks} */
     public List<MissingJob> missing() {
-        return endpoints.list(MissingJob.class, "jobs/missing");
+        return endpoints.list(MissingJob.class, Operation.JOBS_MISSING.with());
     }
 
     /**
@@ -66,6 +67,6 @@ public final class JobOperations {
     public EnqueuedJob enqueue(String type, @Nullable String key, @Nullable String argument, StartOptions options) {
         List<@Nullable Object> parameters = WorkflowOperations.startParameters(argument, options);
         WorkflowOperations.add(parameters, "type", type, "key", key);
-        return endpoints.post(EnqueuedJob.class, "jobs/enqueue", parameters.toArray());
+        return endpoints.value(EnqueuedJob.class, Operation.JOBS_ENQUEUE.named(parameters.toArray()));
     }
 }

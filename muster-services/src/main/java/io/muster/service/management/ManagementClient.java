@@ -7,6 +7,7 @@ import io.muster.Outcome;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
@@ -34,7 +35,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -109,61 +109,60 @@ public final class ManagementClient implements AutoCloseable {
 
     /** {@return the first node that answers, with its groups} */
     public NodeInfo node() {
-        return endpoints.get(NodeInfo.class, "node");
+        return endpoints.value(NodeInfo.class, Operation.NODE.with());
     }
 
     /** Returns the members of a group, or of the main group for null, with their lag if the leader is reachable. */
     public List<Member> members(@Nullable String group) {
-        return endpoints.list(Member.class, "members", "group", group);
+        return endpoints.list(Member.class, Operation.MEMBERS.with(group));
     }
 
     /** {@return the counters of the members that answer} */
     public List<NodeLoad> load() {
-        return endpoints.list(NodeLoad.class, "load");
+        return endpoints.list(NodeLoad.class, Operation.LOAD.with());
     }
 
     /** Changes one member in all groups. */
     public void change(MemberChange change) {
         switch (change.kind()) {
             case ADD, ADD_LEARNER ->
-                endpoints.post(
-                        "members/add",
-                        "id",
-                        change.id(),
-                        "address",
-                        change.address(),
-                        "learner",
-                        change.kind() == MemberChange.Kind.ADD_LEARNER);
-            case PROMOTE, DEMOTE, REMOVE ->
-                endpoints.post("members/" + change.kind().name().toLowerCase(Locale.ROOT), "id", change.id());
+                endpoints.run(Operation.MEMBERS_ADD.with(
+                        change.id(), change.address(), change.kind() == MemberChange.Kind.ADD_LEARNER));
+            case PROMOTE -> endpoints.run(Operation.MEMBERS_PROMOTE.with(change.id()));
+            case DEMOTE -> endpoints.run(Operation.MEMBERS_DEMOTE.with(change.id()));
+            case REMOVE -> endpoints.run(Operation.MEMBERS_REMOVE.with(change.id()));
         }
     }
 
     /** Moves the leadership of a group, or of the main group for null, to a voter, or to the best one for null. */
     public void transfer(@Nullable String group, @Nullable String to) {
-        endpoints.post("leadership/transfer", "group", group, "to", to);
+        endpoints.run(Operation.LEADERSHIP_TRANSFER.with(group, to));
     }
 
     /** Moves all leaderships away from a node at one of the addresses, and sets its shard weight to 0. */
     public void drain(String node) {
-        at(node).post("drain", "node", node);
+        at(node).run(Operation.DRAIN.with(node));
     }
 
     /** Sets the shard weight of a node, which must be at one of the addresses, until it restarts. */
     public void setWeight(String node, int weight) {
-        at(node).post("shards/weight", "node", node, "weight", weight);
+        at(node).run(Operation.SHARDS_WEIGHT.named("node", node, "weight", weight));
     }
 
     /** Replaces the labels of a node, which must be at one of the addresses, until it restarts. */
     public void setLabels(String node, Collection<String> labels) {
-        at(node).post("labels", "node", node, "labels", String.join(",", labels));
+        at(node).run(Operation.LABELS.named("node", node, "labels", String.join(",", labels)));
     }
 
     private Endpoints at(String node) {
         String last = "";
         for (URI address : endpoints.addresses()) {
             try {
-                if (endpoints.only(address).get(NodeInfo.class, "node").nodeId().equals(node)) {
+                if (endpoints
+                        .only(address)
+                        .value(NodeInfo.class, Operation.NODE.with())
+                        .nodeId()
+                        .equals(node)) {
                     return endpoints.only(address);
                 }
             } catch (ManagementException e) {
@@ -182,12 +181,12 @@ public final class ManagementClient implements AutoCloseable {
 
     /** {@return the configuration of the first node that answers, with secrets masked} */
     public List<Setting> config() {
-        return endpoints.list(Setting.class, "config");
+        return endpoints.list(Setting.class, Operation.CONFIG.with());
     }
 
     /** Takes a snapshot of a group, or of all groups for null, on the first node that answers. */
     public void snapshot(@Nullable String group) {
-        endpoints.post("snapshot", "group", group);
+        endpoints.run(Operation.SNAPSHOT.with(group));
     }
 
     /**
@@ -208,7 +207,7 @@ public final class ManagementClient implements AutoCloseable {
         Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
         Path temp = Files.createTempFile(directory, "muster-", ".backup.tmp");
         try {
-            try (InputStream in = endpoints.open("POST", "backup", "description", description);
+            try (InputStream in = endpoints.open(Operation.BACKUP.with(description));
                     FileChannel out = FileChannel.open(temp, StandardOpenOption.WRITE)) {
                 OutputStream stream = Channels.newOutputStream(out);
                 byte[] chunk = new byte[64 << 10];
@@ -241,7 +240,7 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Like {@link #events(String)}, for some types such as {@code DiskLow} or {@code Custom:NAME}; empty for all. */
     public List<ManagementEvent> events(String after, List<String> types) {
-        return endpoints.list(ManagementEvent.class, "events/recent", "after", after, "type", joined(types));
+        return endpoints.list(ManagementEvent.class, Operation.EVENTS_RECENT.with(after, joined(types)));
     }
 
     /** An older release refuses the parameter, so it is left out unless it is needed. */
@@ -263,7 +262,7 @@ public final class ManagementClient implements AutoCloseable {
         String last = after;
         while (true) {
             try (BufferedReader in = new BufferedReader(new InputStreamReader(
-                    endpoints.open("GET", "events", "after", last, "type", joined(types)), StandardCharsets.UTF_8))) {
+                    endpoints.open(Operation.EVENTS.with(last, joined(types))), StandardCharsets.UTF_8))) {
                 String id = last;
                 for (String line = in.readLine(); line != null; line = in.readLine()) {
                     if (line.startsWith("id: ")) {
@@ -286,47 +285,47 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Returns up to 1,000 held locks whose names follow a name, or the empty string. */
     public List<LockStatus> locks(String after) {
-        return endpoints.list(LockStatus.class, "locks", "after", after, "limit", 1000);
+        return endpoints.list(LockStatus.class, Operation.LOCKS.with(after, 1000));
     }
 
     /** {@return the singletons that a node holds} */
     public List<LockStatus> singletons() {
-        return endpoints.list(LockStatus.class, "singletons");
+        return endpoints.list(LockStatus.class, Operation.SINGLETONS.with());
     }
 
     /** {@return the singletons, schedules and durable consumers, including those that no node runs} */
     public List<TaskStatus> tasks() {
-        return endpoints.list(TaskStatus.class, "tasks");
+        return endpoints.list(TaskStatus.class, Operation.TASKS.with());
     }
 
     /** {@return all schedules} */
     public List<ScheduleStatus> schedules() {
-        return endpoints.list(ScheduleStatus.class, "schedules");
+        return endpoints.list(ScheduleStatus.class, Operation.SCHEDULES.with());
     }
 
     /** Returns the last records of a schedule, oldest first. */
     public List<RunRecord> records(String schedule) {
-        return endpoints.list(RunRecord.class, "schedules/records", "name", schedule);
+        return endpoints.list(RunRecord.class, Operation.SCHEDULES_RECORDS.with(schedule));
     }
 
     /** Pauses a schedule. */
     public void pauseSchedule(String name) {
-        endpoints.post("schedules/pause", "name", name);
+        endpoints.run(Operation.SCHEDULES_PAUSE.with(name));
     }
 
     /** Ends the pause of a schedule. */
     public void resumeSchedule(String name) {
-        endpoints.post("schedules/resume", "name", name);
+        endpoints.run(Operation.SCHEDULES_RESUME.with(name));
     }
 
     /** Requests one run of a schedule. */
     public void triggerSchedule(String name) {
-        endpoints.post("schedules/trigger", "name", name);
+        endpoints.run(Operation.SCHEDULES_TRIGGER.with(name));
     }
 
     /** Removes a schedule, and ends its registration on every node. */
     public void deleteSchedule(String name) {
-        endpoints.post("schedules/delete", "name", name);
+        endpoints.run(Operation.SCHEDULES_DELETE.with(name));
     }
 
     /** {@return the calls that inspect and control queues} */
@@ -361,39 +360,30 @@ public final class ManagementClient implements AutoCloseable {
 
     /** {@return all shards} */
     public List<ShardStatus> shards() {
-        return endpoints.list(ShardStatus.class, "shards");
+        return endpoints.list(ShardStatus.class, Operation.SHARDS.with());
     }
 
     /** {@return which nodes hold which shards} */
     public PlacementStatus placement() {
-        return endpoints.get(PlacementStatus.class, "placement");
+        return endpoints.value(PlacementStatus.class, Operation.PLACEMENT.with());
     }
 
     /** Makes a member give its shards to other nodes, or take shards again, until it restarts. Does not wait. */
     public void setDraining(String node, boolean draining) {
-        endpoints.post(draining ? "placement/drain" : "placement/resume", "node", node);
+        endpoints.run((draining ? Operation.PLACEMENT_DRAIN : Operation.PLACEMENT_RESUME).with(node));
     }
 
     /** Returns a page of workflow executions. */
     public WorkflowPage workflows(WorkflowQuery query) {
-        return endpoints.get(
+        return endpoints.value(
                 WorkflowPage.class,
-                "workflows",
-                "type",
-                query.type(),
-                "state",
-                query.state(),
-                "prefix",
-                query.keyPrefix(),
-                "after",
-                query.cursor(),
-                "limit",
-                query.limit());
+                Operation.WORKFLOWS.with(
+                        query.type(), query.state(), query.keyPrefix(), query.cursor(), query.limit()));
     }
 
     /** Returns the description of an execution. */
     public WorkflowInfo workflow(String type, String key) {
-        return endpoints.get(WorkflowInfo.class, "workflows/execution", "type", type, "key", key);
+        return endpoints.value(WorkflowInfo.class, Operation.WORKFLOWS_EXECUTION.with(type, key));
     }
 
     /** {@return the calls that search, inspect, repair, start and ask executions} */
@@ -403,7 +393,7 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Returns the recorded steps of an execution, without those that a retry or a restart has replaced. */
     public List<HistoryEntry> history(String type, String key) {
-        return endpoints.list(Map.class, "workflows/history", "type", type, "key", key).stream()
+        return endpoints.list(Map.class, Operation.WORKFLOWS_HISTORY.with(type, key)).stream()
                 .filter(step -> !Boolean.TRUE.equals(step.get("replaced")))
                 .map(step -> Json.as(step, HistoryEntry.class))
                 .toList();
@@ -411,22 +401,22 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Asks an execution to cancel and to run its compensations. */
     public void cancelWorkflow(String type, String key) {
-        endpoints.post("workflows/cancel", "type", type, "key", key);
+        endpoints.run(Operation.WORKFLOWS_CANCEL.with(type, key));
     }
 
     /** Ends an execution without running its compensations. */
     public void terminateWorkflow(String type, String key, String reason) {
-        endpoints.post("workflows/terminate", "type", type, "key", key, "reason", reason);
+        endpoints.run(Operation.WORKFLOWS_TERMINATE.with(type, key, reason));
     }
 
     /** Replays a parked execution. */
     public void resumeWorkflow(String type, String key) {
-        endpoints.post("workflows/resume", "type", type, "key", key);
+        endpoints.run(Operation.WORKFLOWS_RESUME.with(type, key));
     }
 
     /** Returns up to 1,000 dead letters that follow a message id, or the empty string. */
     public List<StoredMessage> deadLetters(String after) {
-        return endpoints.list(StoredMessage.class, "dead-letters", "after", after, "limit", 1000);
+        return endpoints.list(StoredMessage.class, Operation.DEAD_LETTERS.named("after", after, "limit", 1000));
     }
 
     /** {@return the calls that show where the database is ahead of a restored cluster} */
@@ -441,27 +431,27 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Returns the largest saved states of entities in one shard, or in all for the empty string. */
     public List<SavedState> largestStates(String shard, int limit) {
-        return endpoints.list(SavedState.class, "entities/states", "shard", shard, "limit", limit);
+        return endpoints.list(SavedState.class, Operation.ENTITIES_STATES.with(shard, limit));
     }
 
     /** Deletes the saved state of an entity. */
     public void deleteState(String type, String id) {
-        endpoints.post("entities/delete-state", "type", type, "id", id);
+        endpoints.run(Operation.ENTITIES_DELETE_STATE.with(type, id));
     }
 
     /** Delivers a dead letter again. */
     public void requeue(String messageId) {
-        endpoints.post("dead-letters/requeue", "id", messageId);
+        endpoints.run(Operation.DEAD_LETTERS_REQUEUE.with(messageId));
     }
 
     /** Deletes a stored message if it is in a state. */
     public void drop(String messageId, StoredMessage.State state) {
-        endpoints.post("dead-letters/drop", "id", messageId, "state", state.name());
+        endpoints.run(Operation.DEAD_LETTERS_DROP.with(messageId, state.name()));
     }
 
     /** Deletes a dead letter, unless it has been requeued. */
     public void drop(String messageId) {
-        endpoints.post("dead-letters/drop", "id", messageId);
+        endpoints.run(Operation.DEAD_LETTERS_DROP.with(messageId));
     }
 
     /** Runs {@link #rollingRestart(Consumer, Consumer)} without reports of progress. */
@@ -480,6 +470,18 @@ public final class ManagementClient implements AutoCloseable {
      */
     public void rollingRestart(Consumer<String> restart, Consumer<String> progress) throws InterruptedException {
         new RollingRestart(endpoints, progress).run(restart);
+    }
+
+    /**
+     * {@return an internal object of this client} Only Muster's own modules know the types, which may change in any
+     * release.
+     *
+     * @param <T> its type
+     * @param type its class
+     * @throws ClassCastException if there is no such object
+     */
+    public <T> T unwrap(Class<T> type) {
+        return type.cast(endpoints);
     }
 
     /** Closes the connections; calls in progress fail. */

@@ -2,6 +2,7 @@ package io.muster.service.management;
 
 import io.muster.Administration;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.topic.ChannelStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,22 +24,22 @@ public final class NodeOperations {
 
     /** Calls {@link Administration#compact} for a group, or for all with null, and returns each first index. */
     public Map<String, Long> compact(@Nullable String group) {
-        return numbers(endpoints.post(Map.class, "log/compact", "group", group));
+        return numbers(endpoints.value(Map.class, Operation.LOG_COMPACT.with(group)));
     }
 
     /** Calls {@link Administration#adoptState} for a group, or for the main group with null. */
     public void adoptState(@Nullable String group, String id) {
-        endpoints.post("state/adopt", "group", group, "id", id);
+        endpoints.run(Operation.STATE_ADOPT.named("group", group, "id", id));
     }
 
     /** Calls {@link Administration#voidWrite} for a group, or for the main group with null. */
     public void voidWrite(@Nullable String group, long index) {
-        endpoints.post("write/void", "group", group, "index", index);
+        endpoints.run(Operation.WRITE_VOID.named("group", group, "index", index));
     }
 
     /** Calls {@link Administration#log} for a group, or for the main group with null. */
     public Administration.LogPage log(@Nullable String group, long from, int limit) {
-        Map<?, ?> page = endpoints.get(Map.class, "log", "group", group, "from", from, "limit", limit);
+        Map<?, ?> page = endpoints.value(Map.class, Operation.LOG.with(group, from, limit));
         List<?> entries = Json.as(page.get("entries"), List.class);
         Map<Object, @Nullable Object> fields = new LinkedHashMap<>(page);
         fields.put(
@@ -51,7 +52,7 @@ public final class NodeOperations {
 
     /** Calls {@link Administration#state} for a group, or for the main group with null. */
     public Administration.StateExcerpt state(@Nullable String group, String prefix, int limit) {
-        Map<?, ?> excerpt = endpoints.get(Map.class, "state", "group", group, "prefix", prefix, "limit", limit);
+        Map<?, ?> excerpt = endpoints.value(Map.class, Operation.STATE.with(group, prefix, limit));
         return Json.as(withJson(excerpt, "state"), Administration.StateExcerpt.class);
     }
 
@@ -63,12 +64,12 @@ public final class NodeOperations {
 
     /** {@return the node's ends of the channels of transient topics} */
     public List<ChannelStatus> streams() {
-        return endpoints.list(ChannelStatus.class, "streams");
+        return endpoints.list(ChannelStatus.class, Operation.STREAMS.with());
     }
 
     /** {@return the node's metrics, sorted by name} */
     public Map<String, Long> metrics() {
-        return numbers(endpoints.get(Map.class, "metrics"));
+        return numbers(endpoints.value(Map.class, Operation.METRICS.with()));
     }
 
     private static Map<String, Long> numbers(Map<?, ?> parsed) {

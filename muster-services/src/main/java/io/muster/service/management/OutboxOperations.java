@@ -1,5 +1,6 @@
 package io.muster.service.management;
 
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.util.List;
 
@@ -22,7 +23,7 @@ public final class OutboxOperations {
      * @param after the id of the last one of the previous page, or the empty string
      */
     public List<OutboxDeadLetter> deadLetters(String after) {
-        return endpoints.list(OutboxDeadLetter.class, "outbox/dead-letters", "after", after, "limit", 1000);
+        return endpoints.list(OutboxDeadLetter.class, Operation.OUTBOX_DEAD_LETTERS.with(after, 1000));
     }
 
     /**
@@ -31,7 +32,7 @@ public final class OutboxOperations {
      * @param id its id
      */
     public void retry(String id) {
-        endpoints.post("outbox/retry", "id", id);
+        endpoints.run(Operation.OUTBOX_RETRY.with(id));
     }
 
     /**
@@ -40,6 +41,6 @@ public final class OutboxOperations {
      * @param id its id
      */
     public void drop(String id) {
-        endpoints.post("outbox/drop", "id", id);
+        endpoints.run(Operation.OUTBOX_DROP.with(id));
     }
 }

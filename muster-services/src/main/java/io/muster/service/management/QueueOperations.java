@@ -1,6 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,12 +67,12 @@ public final class QueueOperations {
 
     /** {@return all queues, by name} */
     public List<QueueInfo> list() {
-        return endpoints.list(QueueInfo.class, "queues");
+        return endpoints.list(QueueInfo.class, Operation.QUEUES.with());
     }
 
     /** Returns one queue. */
     public QueueInfo status(String name) {
-        return endpoints.get(QueueInfo.class, "queues/status", "name", name);
+        return endpoints.value(QueueInfo.class, Operation.QUEUES_STATUS.with(name));
     }
 
     /**
@@ -85,26 +86,26 @@ public final class QueueOperations {
     public QueueInfo changeLimits(String name, LimitChange change, boolean create) {
         List<@Nullable Object> parameters = new ArrayList<>(List.of("name", name, "create", create));
         Json.fields(change).forEach((limit, value) -> WorkflowOperations.add(parameters, limit, value));
-        return endpoints.post(QueueInfo.class, "queues/limits", parameters.toArray());
+        return endpoints.value(QueueInfo.class, Operation.QUEUES_LIMITS.named(parameters.toArray()));
     }
 
     /** Returns to the configured limits. */
     public void resetLimits(String name) {
-        endpoints.post("queues/reset", "name", name);
+        endpoints.run(Operation.QUEUES_RESET.with(name));
     }
 
     /** Stops granting slots. */
     public void pause(String name) {
-        endpoints.post("queues/pause", "name", name);
+        endpoints.run(Operation.QUEUES_PAUSE.with(name));
     }
 
     /** Ends a pause. */
     public void resume(String name) {
-        endpoints.post("queues/resume", "name", name);
+        endpoints.run(Operation.QUEUES_RESUME.with(name));
     }
 
     /** Removes a queue that has no work. */
     public void delete(String name) {
-        endpoints.post("queues/delete", "name", name);
+        endpoints.run(Operation.QUEUES_DELETE.with(name));
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Outcome;
+import io.muster.service.internal.operations.Operation;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -51,20 +52,20 @@ public final class ReleaseOperations {
 
     /** {@return the status of each group that {@code muster.release} covers, ordered by name} */
     public List<Administration.ReleaseStatus> status() {
-        return endpoints.list(Administration.ReleaseStatus.class, "releases");
+        return endpoints.list(Administration.ReleaseStatus.class, Operation.RELEASES.with());
     }
 
     /** Calls {@link Administration#switchRelease}. */
     public void switchRelease(@Nullable String group) {
         Administration.ReleaseStatus status = choose(group, each -> each.next() != null);
-        holder(status).post("releases/switch", "group", status.group());
+        holder(status).run(Operation.RELEASES_SWITCH.with(status.group()));
     }
 
     /** Calls {@link Administration#acceptLoss}. */
     public void acceptLoss(@Nullable String group) {
         Administration.ReleaseStatus status =
                 choose(group, each -> each.nodes().stream().anyMatch(node -> node.problem() != null));
-        holder(status).post("releases/accept-loss", "group", status.group());
+        holder(status).run(Operation.RELEASES_ACCEPT_LOSS.with(status.group()));
     }
 
     /**
@@ -79,7 +80,7 @@ public final class ReleaseOperations {
         Endpoints target = next == null
                 ? holder(status)
                 : find(status, "of the next release " + next, node -> next.equals(node.release()));
-        return target.post(Replay.class, "releases/force", "group", status.group(), "confirm", confirmation);
+        return target.value(Replay.class, Operation.RELEASES_FORCE.with(status.group(), confirmation));
     }
 
     private Administration.ReleaseStatus choose(@Nullable String group, Predicate<Administration.ReleaseStatus> waits) {
@@ -129,7 +130,7 @@ public final class ReleaseOperations {
     /** Returns -1 unless one of the nodes answers at the address. */
     private long snapshotIndex(URI address, String group, List<String> ids) {
         try {
-            return endpoints.only(address).within(PROBE).get(NodeInfo.class, "node").groups().stream()
+            return endpoints.only(address).within(PROBE).value(NodeInfo.class, Operation.NODE.with()).groups().stream()
                     .filter(each -> each.group().equals(group) && ids.contains(each.nodeId()))
                     .mapToLong(ClusterStatus::snapshotIndex)
                     .findFirst()

@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.Outcome;
+import io.muster.service.internal.operations.Operation;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +37,8 @@ final class RollingRestart {
     }
 
     void run(Consumer<String> restart) throws InterruptedException {
-        ClusterStatus main = endpoints.get(NodeInfo.class, "node").groups().getFirst();
+        ClusterStatus main =
+                endpoints.value(NodeInfo.class, Operation.NODE.with()).groups().getFirst();
         Set<String> ready = new HashSet<>();
         endpoints.addresses().forEach(address -> probe(address).ifPresent(info -> {
             addresses.put(info.nodeId(), address);
@@ -61,7 +63,7 @@ final class RollingRestart {
             URI address = Objects.requireNonNull(addresses.get(id));
             Instant before = checkSpare(id).started();
             progress.accept(id + ": moving its leaderships");
-            endpoints.only(address).post("drain", "node", id);
+            endpoints.only(address).run(Operation.DRAIN.with(id));
             progress.accept(id + ": restarting");
             restart.accept(id);
             progress.accept(id + ": waiting until it is ready");
@@ -76,7 +78,7 @@ final class RollingRestart {
 
     private Optional<NodeInfo> probe(URI address) {
         try {
-            return Optional.of(endpoints.only(address).within(PROBE).get(NodeInfo.class, "node"));
+            return Optional.of(endpoints.only(address).within(PROBE).value(NodeInfo.class, Operation.NODE.with()));
         } catch (ManagementException e) {
             return Optional.empty();
         }

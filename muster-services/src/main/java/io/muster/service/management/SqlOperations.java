@@ -1,5 +1,6 @@
 package io.muster.service.management;
 
+import io.muster.service.internal.operations.Operation;
 import java.time.Instant;
 import java.util.List;
 
@@ -34,7 +35,7 @@ public final class SqlOperations {
      * @param after the id of the last one of the previous page, or the empty string
      */
     public List<Ahead> ahead(String after) {
-        return endpoints.list(Ahead.class, "sql/ahead", "after", after, "limit", 1000);
+        return endpoints.list(Ahead.class, Operation.SQL_AHEAD.with(after, 1000));
     }
 
     /**
@@ -43,6 +44,6 @@ public final class SqlOperations {
      * @param id its id, or {@code all}
      */
     public void dismiss(String id) {
-        endpoints.post("sql/ahead/dismiss", "id", id);
+        endpoints.run(Operation.SQL_AHEAD_DISMISS.with(id));
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredScheduleStatus;
 import io.muster.service.workflow.StartOptions;
@@ -66,13 +67,12 @@ public final class StoredScheduleOperations {
 
     /** Returns up to 1,000 schedules whose names have a prefix and follow a name. Both can be the empty string. */
     public List<StoredScheduleStatus> list(String prefix, String after, int limit) {
-        return endpoints.list(
-                StoredScheduleStatus.class, "stored-schedules", "prefix", prefix, "after", after, "limit", limit);
+        return endpoints.list(StoredScheduleStatus.class, Operation.STORED_SCHEDULES.with(prefix, after, limit));
     }
 
     /** Returns one schedule. */
     public StoredScheduleStatus status(String name) {
-        return endpoints.get(StoredScheduleStatus.class, "stored-schedules/status", "name", name);
+        return endpoints.value(StoredScheduleStatus.class, Operation.STORED_SCHEDULES_STATUS.with(name));
     }
 
     /**
@@ -88,12 +88,12 @@ public final class StoredScheduleOperations {
     public Stored put(String name, Times times, String type, @Nullable String input, StartOptions options) {
         List<@Nullable Object> parameters = WorkflowOperations.startParameters(input, options);
         WorkflowOperations.add(parameters, "type", type);
-        return endpoints.post(Stored.class, "stored-schedules/put", with(parameters, name, times));
+        return endpoints.value(Stored.class, Operation.STORED_SCHEDULES_PUT.named(with(parameters, name, times)));
     }
 
     /** Changes some times of a schedule, and keeps the others and what it starts. */
     public void reschedule(String name, Times times) {
-        endpoints.post("stored-schedules/reschedule", with(new ArrayList<>(), name, times));
+        endpoints.run(Operation.STORED_SCHEDULES_RESCHEDULE.named(with(new ArrayList<>(), name, times)));
     }
 
     private static @Nullable Object[] with(List<@Nullable Object> parameters, String name, Times times) {
@@ -104,26 +104,26 @@ public final class StoredScheduleOperations {
 
     /** Stops starting occurrences. */
     public void pause(String name) {
-        endpoints.post("stored-schedules/pause", "name", name);
+        endpoints.run(Operation.STORED_SCHEDULES_PAUSE.with(name));
     }
 
     /** Ends a pause. */
     public void resume(String name) {
-        endpoints.post("stored-schedules/resume", "name", name);
+        endpoints.run(Operation.STORED_SCHEDULES_RESUME.with(name));
     }
 
     /** Starts the occurrences of a past period. */
     public void backfill(String name, Instant from, Instant to) {
-        endpoints.post("stored-schedules/backfill", "name", name, "from", from, "to", to);
+        endpoints.run(Operation.STORED_SCHEDULES_BACKFILL.with(name, from, to));
     }
 
     /** Ends a backfill. */
     public void cancelBackfill(String name) {
-        endpoints.post("stored-schedules/cancel-backfill", "name", name);
+        endpoints.run(Operation.STORED_SCHEDULES_CANCEL_BACKFILL.with(name));
     }
 
     /** Removes a schedule. The executions that it has started continue. */
     public void delete(String name) {
-        endpoints.post("stored-schedules/delete", "name", name);
+        endpoints.run(Operation.STORED_SCHEDULES_DELETE.with(name));
     }
 }

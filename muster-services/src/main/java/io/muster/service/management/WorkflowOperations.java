@@ -2,6 +2,7 @@ package io.muster.service.management;
 
 import io.muster.Outcome;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
@@ -70,17 +71,17 @@ public final class WorkflowOperations {
 
     /** Returns a page of executions, the latest start first. */
     public WorkflowPage search(WorkflowSearch search) {
-        return endpoints.get(WorkflowPage.class, "workflows/search", filter(search));
+        return endpoints.value(WorkflowPage.class, Operation.WORKFLOWS_SEARCH.named(filter(search)));
     }
 
     /** {@return the numbers of executions by type and state} */
     public List<WorkflowSearch.Count> counts() {
-        return endpoints.list(WorkflowSearch.Count.class, "workflows/counts");
+        return endpoints.list(WorkflowSearch.Count.class, Operation.WORKFLOWS_COUNTS.with());
     }
 
     /** {@return the workflows of the first node that answers} */
     public List<Signature> types() {
-        return endpoints.list(Signature.class, "workflows/types");
+        return endpoints.list(Signature.class, Operation.WORKFLOWS_TYPES.with());
     }
 
     /**
@@ -88,8 +89,8 @@ public final class WorkflowOperations {
      * release. The steps are read after the description, so they may be newer.
      */
     public WorkflowDetails details(String type, String key) {
-        Map<?, ?> run = endpoints.get(Map.class, "workflows/execution", "type", type, "key", key);
-        List<?> steps = endpoints.get(List.class, "workflows/history", "type", type, "key", key);
+        Map<?, ?> run = endpoints.value(Map.class, Operation.WORKFLOWS_EXECUTION.with(type, key));
+        List<?> steps = endpoints.value(List.class, Operation.WORKFLOWS_HISTORY.with(type, key));
         Map<String, String> attributes = new TreeMap<>();
         Map<?, ?> given = field(run, "attributes", Map.class, Map.of());
         given.forEach((name, value) -> attributes.put(String.valueOf(name), String.valueOf(value)));
@@ -154,48 +155,47 @@ public final class WorkflowOperations {
 
     /** Returns the published values of an execution by name. They are empty strings for a monitor. */
     public Map<String, String> published(String type, String key) {
-        return texts(endpoints.get(Map.class, "workflows/published", "type", type, "key", key));
+        return texts(endpoints.value(Map.class, Operation.WORKFLOWS_PUBLISHED.with(type, key)));
     }
 
     /** Returns the history for {@link io.muster.service.workflow.Workflows#verify(String)}, with no value masked. */
     public String export(String type, String key) {
-        return endpoints.download("workflows/export", "type", type, "key", key);
+        return endpoints.download(Operation.WORKFLOWS_EXPORT.with(type, key));
     }
 
     /** Continues a failed or parked execution from its failed step. */
     public void retry(String type, String key) {
-        endpoints.post("workflows/retry", "type", type, "key", key);
+        endpoints.run(Operation.WORKFLOWS_RETRY.with(type, key));
     }
 
     /** Continues a failed or parked execution, and runs the steps from a slot on again. */
     public void retry(String type, String key, int slot) {
-        endpoints.post("workflows/retry", "type", type, "key", key, "slot", slot);
+        endpoints.run(Operation.WORKFLOWS_RETRY.with(type, key, slot));
     }
 
     /** Like a retry from a slot, but all steps from there on get new idempotency keys. */
     public void retryAnew(String type, String key, int slot) {
-        endpoints.post("workflows/retry", "type", type, "key", key, "slot", slot, "anew", true);
+        endpoints.run(Operation.WORKFLOWS_RETRY.with(type, key, slot, true));
     }
 
     /** Returns the recorded steps that a retry from the failed step would run again. */
     public List<RetryStep> previewRetry(String type, String key) {
-        return endpoints.list(RetryStep.class, "workflows/retry-preview", "type", type, "key", key);
+        return endpoints.list(RetryStep.class, Operation.WORKFLOWS_RETRY_PREVIEW.with(type, key));
     }
 
     /** Returns the recorded steps that a retry from a slot would run again, with new keys for all if {@code anew}. */
     public List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
-        return endpoints.list(
-                RetryStep.class, "workflows/retry-preview", "type", type, "key", key, "slot", slot, "anew", anew);
+        return endpoints.list(RetryStep.class, Operation.WORKFLOWS_RETRY_PREVIEW.with(type, key, slot, anew));
     }
 
     /** Runs a closed or parked execution again from the top. */
     public void restart(String type, String key) {
-        endpoints.post("workflows/restart", "type", type, "key", key);
+        endpoints.run(Operation.WORKFLOWS_RESTART.with(type, key));
     }
 
     /** Deletes a closed execution. */
     public void delete(String type, String key) {
-        endpoints.post("workflows/delete", "type", type, "key", key);
+        endpoints.run(Operation.WORKFLOWS_DELETE.with(type, key));
     }
 
     /**
@@ -229,7 +229,7 @@ public final class WorkflowOperations {
     private WorkflowSearch.Progress applyToPage(@Nullable Object[] parameters) throws InterruptedException {
         for (int waited = 0; ; waited++) {
             try {
-                return endpoints.post(WorkflowSearch.Progress.class, "workflows/apply", parameters);
+                return endpoints.value(WorkflowSearch.Progress.class, Operation.WORKFLOWS_APPLY.named(parameters));
             } catch (ManagementException e) {
                 if (e.status() != 429 || e.outcome() != Outcome.DEFINITE || waited == THROTTLED_SECONDS_MAX) {
                     throw e;
@@ -257,7 +257,7 @@ public final class WorkflowOperations {
         } else {
             add(parameters, message(type, key, "signal", signal));
         }
-        return endpoints.post(Started.class, "workflows/start", parameters.toArray());
+        return endpoints.value(Started.class, Operation.WORKFLOWS_START.named(parameters.toArray()));
     }
 
     /** Leaves out the options that have their defaults, because an older release refuses unknown parameters. */
@@ -284,7 +284,7 @@ public final class WorkflowOperations {
 
     /** Sends a signal. */
     public void signal(String type, String key, Message signal) {
-        endpoints.post("workflows/signal", message(type, key, "name", signal));
+        endpoints.run(Operation.WORKFLOWS_SIGNAL.named(message(type, key, "name", signal)));
     }
 
     /**
@@ -298,7 +298,7 @@ public final class WorkflowOperations {
      */
     public String request(String type, String key, Message request) {
         return Json.write(endpoints
-                .post(Map.class, "workflows/request", message(type, key, "name", request))
+                .value(Map.class, Operation.WORKFLOWS_REQUEST.named(message(type, key, "name", request)))
                 .get("answer"));
     }
 

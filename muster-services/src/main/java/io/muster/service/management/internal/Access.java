@@ -5,38 +5,27 @@ import io.muster.MusterNode;
 import io.muster.auth.JwtVerifier;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.operations.Operation;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies callers by bearer token or by the container's roles. */
 final class Access {
-    /** The reads that show the application's data. */
-    private static final Set<String> ADMIN_READS =
-            Set.of("log", "state", "state/digest", "beans", "beans/entries", "beans/entry");
-
-    private static final Set<String> OPERATOR_CHANGES = Set.of(
-            "members/add",
-            "members/promote",
-            "members/demote",
-            "members/remove",
-            "leadership/transfer",
-            "drain",
-            "labels",
-            "shards/weight",
-            "placement/drain",
-            "placement/resume",
-            "releases/switch",
-            "snapshot",
-            "log/compact");
+    private static final Map<String, Level> LEVELS = Stream.of(Operation.values())
+            .map(Operation::declaration)
+            .collect(Collectors.toUnmodifiableMap(
+                    each -> each.method() + " " + each.path(),
+                    each -> Level.valueOf(each.role().name())));
 
     private static final String NO_CREDENTIALS =
             "the request has no valid credentials: send 'Authorization: Bearer' with the value of"
@@ -176,10 +165,7 @@ final class Access {
 
     /** Returns the lowest level that may call a route. */
     static Level needed(String method, String path) {
-        if (method.equals("GET")) {
-            return ADMIN_READS.contains(path) ? Level.ADMIN : Level.MONITOR;
-        }
-        return OPERATOR_CHANGES.contains(path) ? Level.OPERATOR : Level.ADMIN;
+        return LEVELS.getOrDefault(method + " " + path, method.equals("GET") ? Level.MONITOR : Level.ADMIN);
     }
 
     static void check(Caller caller, ApiRequest request) {

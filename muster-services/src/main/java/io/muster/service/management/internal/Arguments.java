@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.MusterConfig;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Declaration;
 import io.muster.service.workflow.StartOptions;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -43,7 +44,7 @@ final class Arguments {
         this.caller = caller;
     }
 
-    void read(Route route) {
+    void read(Declaration route) {
         for (String pair : request.query().split("&", -1)) {
             if (!pair.isEmpty()) {
                 String[] parts = pair.split("=", 2);
@@ -55,15 +56,14 @@ final class Arguments {
         }
         body(route.takes("value") || route.takes("input") ? VALUES_MAX : BODY_MAX)
                 .forEach((name, value) -> putMember(route, String.valueOf(name), value));
-        for (String declared : route.parameters()) {
-            String name = declared.replace("!", "");
-            if (declared.endsWith("!") && text(name).isEmpty() && json(name).isEmpty()) {
+        for (String name : route.required()) {
+            if (text(name).isEmpty() && json(name).isEmpty()) {
                 throw new Rejection(400, "the parameter '" + name + "' is missing: add it to the query");
             }
         }
     }
 
-    private void putMember(Route route, String name, @Nullable Object value) {
+    private void putMember(Declaration route, String name, @Nullable Object value) {
         if (JSON.contains(name)) {
             put(route, name, Json.write(value));
         } else if (name.equals(ATTRIBUTE) && value instanceof Map<?, ?> pairs) {
@@ -98,7 +98,7 @@ final class Arguments {
         }
     }
 
-    private void put(Route route, String name, String value) {
+    private void put(Declaration route, String name, String value) {
         if (!route.takes(name)) {
             throw new Rejection(
                     400,

@@ -8,6 +8,7 @@ import io.muster.codec.StateObject;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.BeanOperations.BeanInfo;
 import io.muster.service.management.BeanOperations.FieldInfo;
 import java.util.ArrayList;
@@ -35,30 +36,10 @@ public final class BeanRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.list(
-                        "beans",
-                        "group local",
-                        "Lists the beans with the types and sizes of their fields.",
-                        BeanInfo.class,
-                        this::beans),
-                Route.get(
-                        "beans/entries",
-                        "bean! field! offset limit group local",
-                        "Lists a page of the entries of a bean's field.",
-                        EntryPage.class,
-                        this::page),
-                Route.get(
-                        "beans/entry",
-                        "bean! field! key group local",
-                        "Looks up one key of a bean's field; the page is empty if the key is absent.",
-                        EntryPage.class,
-                        this::find),
-                Route.post(
-                        "beans/export",
-                        "bean! group local",
-                        "Streams a bean as JSON from one moment, with sensitive values masked.",
-                        Map.class,
-                        this::export));
+                Route.list(Operation.BEANS, BeanInfo.class, this::beans),
+                Route.of(Operation.BEANS_ENTRIES, EntryPage.class, this::page),
+                Route.of(Operation.BEANS_ENTRY, EntryPage.class, this::find),
+                Route.of(Operation.BEANS_EXPORT, Map.class, this::export));
     }
 
     private ReplicaAccess replicas() {

@@ -8,6 +8,7 @@ import io.muster.MusterNode;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.NodeInfo;
 import io.muster.service.management.NodeLoad;
 import io.muster.service.sharding.PlacementStatus;
@@ -49,119 +50,50 @@ final class ClusterRoutes {
 
     private List<Route> placementRoutes() {
         return List.of(
-                Route.get(
-                        "placement",
-                        "",
-                        "Shows which nodes hold which shards.",
+                Route.of(
+                        Operation.PLACEMENT,
                         PlacementStatus.class,
                         in -> services.runsShards()
                                 ? services.sharding().placement()
                                 : new PlacementStatus(false, true, Optional.empty(), List.of(), List.of())),
                 Route.change(
-                        "placement/drain",
-                        "node!",
-                        "Starts to move all shards off a member, until it restarts.",
-                        in -> services.sharding().setDraining(in.text("node"), true)),
+                        Operation.PLACEMENT_DRAIN, in -> services.sharding().setDraining(in.text("node"), true)),
                 Route.change(
-                        "placement/resume",
-                        "node!",
-                        "Lets a drained member take shards again.",
-                        in -> services.sharding().setDraining(in.text("node"), false)));
+                        Operation.PLACEMENT_RESUME, in -> services.sharding().setDraining(in.text("node"), false)));
     }
 
     private List<Route> clusterRoutes(PeerViews peers) {
         return List.of(
-                Route.get("node", "", "Describes this node and all its groups.", NodeInfo.class, this::info),
-                Route.list(
-                        "members",
-                        "group",
-                        "Lists the members as the leader sees them, if it is reachable.",
-                        Member.class,
-                        in -> peers.members(group(in))),
-                Route.list(
-                        "load",
-                        "",
-                        "Lists the write and commit counters of the members that answer.",
-                        NodeLoad.class,
-                        in -> peers.loads(group(in))),
+                Route.of(Operation.NODE, NodeInfo.class, this::info),
+                Route.list(Operation.MEMBERS, Member.class, in -> peers.members(group(in))),
+                Route.list(Operation.LOAD, NodeLoad.class, in -> peers.loads(group(in))),
                 Route.change(
-                        "members/add",
-                        "id! address! learner",
-                        "Adds a node to all groups; unless it is to stay a learner, it votes once it has caught up.",
+                        Operation.MEMBERS_ADD,
                         in -> change(in, in.flag("learner") ? MemberChange.Kind.ADD_LEARNER : MemberChange.Kind.ADD)),
-                Route.change(
-                        "members/promote",
-                        "id!",
-                        "Makes a learner a voter in all groups.",
-                        in -> change(in, MemberChange.Kind.PROMOTE)),
-                Route.change(
-                        "members/demote",
-                        "id!",
-                        "Makes a voter a learner in all groups.",
-                        in -> change(in, MemberChange.Kind.DEMOTE)),
-                Route.change(
-                        "members/remove",
-                        "id!",
-                        "Removes a member from all groups.",
-                        in -> change(in, MemberChange.Kind.REMOVE)),
-                Route.change(
-                        "leadership/transfer",
-                        "group to",
-                        "Moves a group's leadership to a voter, by default the best.",
-                        this::transfer));
+                Route.change(Operation.MEMBERS_PROMOTE, in -> change(in, MemberChange.Kind.PROMOTE)),
+                Route.change(Operation.MEMBERS_DEMOTE, in -> change(in, MemberChange.Kind.DEMOTE)),
+                Route.change(Operation.MEMBERS_REMOVE, in -> change(in, MemberChange.Kind.REMOVE)),
+                Route.change(Operation.LEADERSHIP_TRANSFER, this::transfer));
     }
 
     private List<Route> nodeRoutes() {
         return List.of(
-                Route.change(
-                        "drain",
-                        "node",
-                        "Moves all leaderships away from this node, and sets its shard weight to 0.",
-                        this::drain),
+                Route.change(Operation.DRAIN, this::drain),
                 Route.list(
-                        "shards",
-                        "",
-                        "Lists the shards.",
+                        Operation.SHARDS,
                         ShardStatus.class,
                         in -> services.runsShards() ? services.sharding().status() : List.of()),
-                Route.change(
-                        "shards/weight",
-                        "weight! node",
-                        "Sets this node's shard weight until it restarts.",
-                        this::setWeight),
-                Route.change(
-                        "labels",
-                        "labels node",
-                        "Replaces this node's labels, separated by commas, until it restarts.",
-                        this::setLabels),
-                Route.change(
-                        "snapshot",
-                        "group",
-                        "Takes a snapshot of one group, or of all, on this node.",
-                        in -> eachGroup(in, node.administration()::snapshot)),
-                Route.change(
-                        "state/adopt",
-                        "id! group",
-                        "Replaces the state of a group's other replicas with that of one node.",
-                        in -> node.administration().adoptState(group(in), in.text("id"), in.timeout())),
-                Route.change(
-                        "write/void",
-                        "index! group",
-                        "Voids the write at which a group has stopped, although it may have been answered.",
-                        in -> node.administration().voidWrite(group(in), in.index("index"), in.timeout())),
-                Route.post(
-                        "log/compact",
-                        "group node",
-                        "Takes snapshots and removes their entries from this node's log; returns each first index.",
-                        Map.class,
-                        this::compact),
-                new Route(
-                        "POST",
-                        "backup",
-                        "Streams a backup of all groups.",
-                        Route.names("description"),
+                Route.change(Operation.SHARDS_WEIGHT, this::setWeight),
+                Route.change(Operation.LABELS, this::setLabels),
+                Route.change(Operation.SNAPSHOT, in -> eachGroup(in, node.administration()::snapshot)),
+                Route.change(Operation.STATE_ADOPT, in -> node.administration()
+                        .adoptState(group(in), in.text("id"), in.timeout())),
+                Route.change(Operation.WRITE_VOID, in -> node.administration()
+                        .voidWrite(group(in), in.index("index"), in.timeout())),
+                Route.of(Operation.LOG_COMPACT, Map.class, this::compact),
+                Route.of(
+                        Operation.BACKUP,
                         byte[].class,
-                        false,
                         in -> BackupDownload.start(services, in.text("description"), in.timeout(), backingUp)));
     }
 

@@ -5,6 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.service.Services;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -39,31 +40,11 @@ public final class InspectionRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.get(
-                        "log",
-                        "group from limit",
-                        "Lists entries of this node's log, by default the last ones.",
-                        LogPage.class,
-                        this::log),
-                Route.get(
-                        "state",
-                        "group prefix limit",
-                        "Shows an excerpt of this node's replica.",
-                        StateExcerpt.class,
-                        this::state),
-                Route.get(
-                        "state/digest",
-                        "group",
-                        "Hashes the whole state of this node's replica, while its writes wait.",
-                        StateDigest.class,
-                        this::digest),
-                Route.get("metrics", "", "Returns this node's metrics by name.", Map.class, in -> node.metrics()),
-                Route.get(
-                        "health",
-                        "",
-                        "Answers 200 if this node is live and ready, and 503 otherwise.",
-                        Map.class,
-                        in -> new Probes(services).health()));
+                Route.of(Operation.LOG, LogPage.class, this::log),
+                Route.of(Operation.STATE, StateExcerpt.class, this::state),
+                Route.of(Operation.STATE_DIGEST, StateDigest.class, this::digest),
+                Route.of(Operation.METRICS, Map.class, in -> node.metrics()),
+                Route.of(Operation.HEALTH, Map.class, in -> new Probes(services).health()));
     }
 
     private LogPage log(Arguments in) {

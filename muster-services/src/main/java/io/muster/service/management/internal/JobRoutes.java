@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.service.Services;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.job.Jobs;
 import io.muster.service.management.JobOperations;
 import io.muster.service.workflow.WorkflowSearch;
@@ -16,26 +17,14 @@ import java.util.function.Supplier;
 record JobRoutes(Supplier<Services> services) {
     List<Route> routes() {
         return List.of(
+                Route.list(Operation.JOBS, JobOperations.JobInfo.class, in -> kinds()),
                 Route.list(
-                        "jobs",
-                        "",
-                        "Lists the kinds of jobs, with their numbers.",
-                        JobOperations.JobInfo.class,
-                        in -> kinds()),
-                Route.list(
-                        "jobs/missing",
-                        "",
-                        "Describes the open or scheduled jobs whose code this node lacks.",
+                        Operation.JOBS_MISSING,
                         JobOperations.MissingJob.class,
                         in -> services.get().jobs().missing().stream()
                                 .map(JobOperations.MissingJob::new)
                                 .toList()),
-                Route.post(
-                        "jobs/enqueue",
-                        "type! key " + WorkflowRoutes.START,
-                        "Enqueues a job, by default under a new key.",
-                        JobOperations.EnqueuedJob.class,
-                        this::enqueue));
+                Route.of(Operation.JOBS_ENQUEUE, JobOperations.EnqueuedJob.class, this::enqueue));
     }
 
     private WorkflowClient workflows() {

@@ -9,6 +9,7 @@ import io.muster.service.Services;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.Setting;
 import java.io.InputStream;
@@ -90,31 +91,16 @@ public final class ManagementApi {
         all.addAll(new ServiceRoutes(services).routes());
         all.addAll(new InspectionRoutes(services).routes());
         all.addAll(new BeanRoutes(node).routes());
-        all.add(Route.list(
-                "config",
-                "",
-                "Lists this node's configuration with sources; secrets are masked.",
-                Setting.class,
-                in -> settings));
-        all.add(Route.list(
-                "events/recent",
-                "after type",
-                "Lists this node's last 1,024 events.",
-                ManagementEvent.class,
-                in -> log.after(in.text("after")).stream()
-                        .filter(EventLog.filter(in.text("type")))
-                        .toList()));
-        all.add(Route.get(
-                "events",
-                "after type",
-                "Streams this node's events for a minute; honors Last-Event-ID.",
-                String.class,
-                in -> {
-                    String resumed = in.request.header("Last-Event-ID");
-                    return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")));
-                }));
-        all.add(Route.get("openapi.json", "", "Returns this description.", Map.class, in -> OpenApi.describe(all)));
-        all.forEach(route -> routes.put(route.path(), route));
+        all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
+        all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
+                .filter(EventLog.filter(in.text("type")))
+                .toList()));
+        all.add(Route.of(Operation.EVENTS, String.class, in -> {
+            String resumed = in.request.header("Last-Event-ID");
+            return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")));
+        }));
+        all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
+        all.forEach(route -> routes.put(route.declared().path(), route));
     }
 
     private static List<Setting> settings(MusterConfig config, Function<String, Optional<Setting>> configured) {
@@ -171,7 +157,7 @@ public final class ManagementApi {
             }
             admitted = true;
             Route route = route(request);
-            arguments.read(route);
+            arguments.read(route.declared());
             Object value = route.action().apply(arguments);
             response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, value);
             response = change ? response : markMinority(response);
@@ -212,8 +198,8 @@ public final class ManagementApi {
         if (route == null) {
             throw new Rejection(
                     404, "there is no route '" + Names.shown(request.path(), 60) + "': see /muster/openapi.json");
-        } else if (!route.method().equals(request.method())) {
-            throw new Rejection(405, "use " + route.method() + " for /muster/" + route.path());
+        } else if (!route.declared().method().equals(request.method())) {
+            throw new Rejection(405, "use " + route.declared().method() + " for /muster/" + request.route());
         }
         return route;
     }

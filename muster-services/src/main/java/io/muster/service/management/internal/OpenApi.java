@@ -43,8 +43,9 @@ final class OpenApi {
     static Map<String, Object> describe(Collection<Route> routes) {
         OpenApi api = new OpenApi();
         Map<String, Object> paths = new TreeMap<>();
-        routes.forEach(route ->
-                paths.put("/" + route.path(), object(route.method().toLowerCase(Locale.ROOT), api.operation(route))));
+        routes.forEach(route -> paths.put(
+                "/" + route.declared().path(),
+                object(route.declared().method().toLowerCase(Locale.ROOT), api.operation(route))));
         paths.put(
                 "/status",
                 object(
@@ -78,13 +79,18 @@ final class OpenApi {
                 : route.result() == String.class ? "text/event-stream" : "application/json";
         Object result = schema(route.result());
         return object(
-                "operationId", route.path().replaceAll("\\W", "_"),
-                "summary", route.summary(),
+                "operationId", route.declared().path().replaceAll("\\W", "_"),
+                "summary", route.declared().summary(),
                 "description",
                         "Needs the role "
-                                + Access.needed(route.method(), route.path()).role() + ".",
+                                + Access.needed(
+                                                route.declared().method(),
+                                                route.declared().path())
+                                        .role() + ".",
                 "parameters",
-                        route.parameters().stream().map(OpenApi::parameter).toList(),
+                        route.declared().parameters().stream()
+                                .map(OpenApi::parameter)
+                                .toList(),
                 "responses",
                         object(
                                 "200",

@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.outbox.Outbox;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.util.List;
@@ -11,22 +12,10 @@ import java.util.function.Supplier;
 record OutboxRoutes(Supplier<Services> services) {
     List<Route> routes() {
         return List.of(
-                Route.list(
-                        "outbox/dead-letters",
-                        "after limit",
-                        "Lists the rows of the outbox that the cluster has refused.",
-                        OutboxDeadLetter.class,
-                        in -> outbox().deadLetters(in.text("after"), in.number("limit", 100))),
-                Route.change(
-                        "outbox/retry",
-                        "id!",
-                        "Relays a dead letter of the outbox again.",
-                        in -> found(outbox().retry(in.text("id")), in)),
-                Route.change(
-                        "outbox/drop",
-                        "id!",
-                        "Deletes a dead letter of the outbox.",
-                        in -> found(outbox().drop(in.text("id")), in)));
+                Route.list(Operation.OUTBOX_DEAD_LETTERS, OutboxDeadLetter.class, in -> outbox().deadLetters(
+                                in.text("after"), in.number("limit", 100))),
+                Route.change(Operation.OUTBOX_RETRY, in -> found(outbox().retry(in.text("id")), in)),
+                Route.change(Operation.OUTBOX_DROP, in -> found(outbox().drop(in.text("id")), in)));
     }
 
     private Outbox outbox() {

@@ -2,6 +2,8 @@ package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
 import io.muster.service.Services;
+import io.muster.service.internal.operations.Declaration;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.QueueOperations;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.QueueStatus;
@@ -17,35 +19,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes below {@code queues}. */
 record QueueRoutes(Supplier<Services> services) {
-    private static final String LIMITS = "concurrency rate keyConcurrency keyRate capacity";
 
     List<Route> routes() {
         return List.of(
-                Route.list(
-                        "queues",
-                        "",
-                        "Lists the queues.",
-                        QueueOperations.QueueInfo.class,
-                        in -> queues().list().stream().map(this::shown).toList()),
-                Route.get(
-                        "queues/status",
-                        "name!",
-                        "Describes a queue.",
+                Route.list(Operation.QUEUES, QueueOperations.QueueInfo.class, in -> queues().list().stream()
+                        .map(this::shown)
+                        .toList()),
+                Route.of(
+                        Operation.QUEUES_STATUS,
                         QueueOperations.QueueInfo.class,
                         in -> shown(queues().status(in.text("name")))),
-                Route.post(
-                        "queues/limits",
-                        "name! create " + LIMITS,
-                        "Changes the given limits of a queue, and keeps the others. With create, the queue may be new.",
-                        QueueOperations.QueueInfo.class,
-                        this::changeLimits),
-                Route.change("queues/reset", "name!", "Returns to the configured limits.", in -> queues().resetLimits(
-                                in.text("name"))),
-                Route.change("queues/pause", "name!", "Stops granting slots.", in -> queues().pause(in.text("name"))),
-                Route.change(
-                        "queues/resume", "name!", "Ends the pause of a queue.", in -> queues().resume(in.text("name"))),
-                Route.change("queues/delete", "name!", "Removes a queue that has no work.", in -> queues().delete(
-                                in.text("name"))));
+                Route.of(Operation.QUEUES_LIMITS, QueueOperations.QueueInfo.class, this::changeLimits),
+                Route.change(Operation.QUEUES_RESET, in -> queues().resetLimits(in.text("name"))),
+                Route.change(Operation.QUEUES_PAUSE, in -> queues().pause(in.text("name"))),
+                Route.change(Operation.QUEUES_RESUME, in -> queues().resume(in.text("name"))),
+                Route.change(Operation.QUEUES_DELETE, in -> queues().delete(in.text("name"))));
     }
 
     private Queues queues() {
@@ -54,9 +42,9 @@ record QueueRoutes(Supplier<Services> services) {
 
     private QueueOperations.QueueInfo changeLimits(Arguments in) {
         if (!in.flag("create")
-                && Stream.of(LIMITS.split(" ", -1))
+                && Stream.of(Declaration.LIMITS.split(" ", -1))
                         .allMatch(limit -> in.text(limit).isEmpty())) {
-            throw new Rejection(400, "no limit is given: give one of " + LIMITS.replace(" ", ", "));
+            throw new Rejection(400, "no limit is given: give one of " + Declaration.LIMITS.replace(" ", ", "));
         }
         QueueLimits old = present(in);
         QueueLimits limits = new QueueLimits(

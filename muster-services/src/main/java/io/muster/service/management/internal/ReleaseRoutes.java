@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.Administration;
 import io.muster.GroupException;
 import io.muster.MusterNode;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.ReleaseOperations.Replay;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,29 +23,12 @@ final class ReleaseRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.list(
-                        "releases",
-                        "",
-                        "Lists the groups that muster.release covers, with each member's release.",
-                        Administration.ReleaseStatus.class,
-                        in -> statuses()),
-                Route.change(
-                        "releases/switch",
-                        "group",
-                        "Lets a switch begin whose pause may outlast the write timeout.",
-                        in -> node.administration().switchRelease(ClusterRoutes.group(node, in), in.timeout())),
-                Route.change(
-                        "releases/accept-loss",
-                        "group",
-                        "Lets a release discard the stored values that it has no place for.",
-                        in -> node.administration().acceptLoss(ClusterRoutes.group(node, in), in.timeout())),
-                Route.post(
-                        "releases/force",
-                        "group confirm",
-                        "Lists the writes that this node would apply again with its own code; applies them if confirm"
-                                + " names the next release.",
-                        Replay.class,
-                        this::force));
+                Route.list(Operation.RELEASES, Administration.ReleaseStatus.class, in -> statuses()),
+                Route.change(Operation.RELEASES_SWITCH, in -> node.administration()
+                        .switchRelease(ClusterRoutes.group(node, in), in.timeout())),
+                Route.change(Operation.RELEASES_ACCEPT_LOSS, in -> node.administration()
+                        .acceptLoss(ClusterRoutes.group(node, in), in.timeout())),
+                Route.of(Operation.RELEASES_FORCE, Replay.class, this::force));
     }
 
     /** Returns what one node knows. */

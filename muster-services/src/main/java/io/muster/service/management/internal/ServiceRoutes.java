@@ -7,6 +7,7 @@ import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.MessageSecrets;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
@@ -40,74 +41,36 @@ record ServiceRoutes(Services services) {
 
     private List<Route> tasks() {
         return List.of(
-                Route.list(
-                        "locks",
-                        "after limit",
-                        "Lists the held locks, semaphores and elections by name.",
-                        LockStatus.class,
-                        in -> with(Service.LOCKS).locks().list(in.text("after"), in.number("limit", 100))),
-                Route.list(
-                        "singletons", "", "Lists the running singletons.", LockStatus.class, in -> with(Service.LOCKS)
-                                .singletons()
-                                .list()),
-                Route.list(
-                        "tasks",
-                        "",
-                        "Lists the singletons, schedules and durable consumers, also those that no node runs.",
-                        TaskStatus.class,
-                        in -> with(Service.LOCKS).tasks().list()),
-                Route.change(
-                        "tasks/forget",
-                        "kind! name!",
-                        "Removes a singleton or schedule that no node declares.",
-                        in -> with(Service.LOCKS)
-                                .tasks()
-                                .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
-                Route.list("schedules", "", "Lists the schedules.", ScheduleStatus.class, in -> schedules()
+                Route.list(Operation.LOCKS, LockStatus.class, in -> with(Service.LOCKS)
+                        .locks()
+                        .list(in.text("after"), in.number("limit", 100))),
+                Route.list(Operation.SINGLETONS, LockStatus.class, in -> with(Service.LOCKS)
+                        .singletons()
                         .list()),
-                Route.list(
-                        "schedules/records",
-                        "name!",
-                        "Returns the last 100 records of a schedule.",
-                        RunRecord.class,
-                        in -> schedules().records(in.text("name"))),
-                Route.change("schedules/pause", "name!", "Pauses a schedule.", in -> schedules()
-                        .pause(in.text("name"))),
-                Route.change("schedules/resume", "name!", "Ends the pause of a schedule.", in -> schedules()
-                        .resume(in.text("name"))),
-                Route.change(
-                        "schedules/delete",
-                        "name!",
-                        "Removes a schedule, and ends its registrations.",
-                        in -> schedules().delete(in.text("name"))),
-                Route.change("schedules/trigger", "name!", "Requests one run.", in -> schedules()
-                        .trigger(in.text("name"))));
+                Route.list(Operation.TASKS, TaskStatus.class, in -> with(Service.LOCKS)
+                        .tasks()
+                        .list()),
+                Route.change(Operation.TASKS_FORGET, in -> with(Service.LOCKS)
+                        .tasks()
+                        .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
+                Route.list(Operation.SCHEDULES, ScheduleStatus.class, in -> schedules()
+                        .list()),
+                Route.list(Operation.SCHEDULES_RECORDS, RunRecord.class, in -> schedules()
+                        .records(in.text("name"))),
+                Route.change(Operation.SCHEDULES_PAUSE, in -> schedules().pause(in.text("name"))),
+                Route.change(Operation.SCHEDULES_RESUME, in -> schedules().resume(in.text("name"))),
+                Route.change(Operation.SCHEDULES_DELETE, in -> schedules().delete(in.text("name"))),
+                Route.change(Operation.SCHEDULES_TRIGGER, in -> schedules().trigger(in.text("name"))));
     }
 
     private List<Route> topicRoutes() {
         return List.of(
-                Route.list(
-                        "topics",
-                        "",
-                        "Lists the durable topics with their consumers.",
-                        TopicStatus.class,
-                        in -> topics().list()),
-                Route.list(
-                        "streams",
-                        "",
-                        "Lists this node's ends of the channels of transient topics.",
-                        ChannelStatus.class,
-                        in -> topics().channels()),
+                Route.list(Operation.TOPICS, TopicStatus.class, in -> topics().list()),
+                Route.list(Operation.STREAMS, ChannelStatus.class, in -> topics().channels()),
                 Route.change(
-                        "topics/seek",
-                        "topic! consumer! offset!",
-                        "Moves the checkpoint of a consumer.",
-                        in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
-                Route.change(
-                        "topics/delete-consumer",
-                        "topic! consumer!",
-                        "Deletes the checkpoint of a consumer.",
-                        in -> topics().deleteConsumer(in.text("topic"), in.text("consumer"))));
+                        Operation.TOPICS_SEEK, in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
+                Route.change(Operation.TOPICS_DELETE_CONSUMER, in -> topics().deleteConsumer(
+                                in.text("topic"), in.text("consumer"))));
     }
 
     private static long offset(Arguments in) {
@@ -124,22 +87,10 @@ record ServiceRoutes(Services services) {
 
     private List<Route> deadLetters() {
         return List.of(
-                Route.list(
-                        "dead-letters",
-                        "state after limit",
-                        "Lists dead letters, or the stored messages in another state.",
-                        StoredMessage.class,
-                        this::messages),
+                Route.list(Operation.DEAD_LETTERS, StoredMessage.class, this::messages),
                 Route.change(
-                        "dead-letters/requeue",
-                        "id!",
-                        "Delivers a dead letter again.",
-                        in -> found(entities().requeue(in.text("id")), in)),
-                Route.change(
-                        "dead-letters/drop",
-                        "id! state",
-                        "Deletes a dead letter, or a stored message in another state.",
-                        in -> found(entities().drop(in.text("id"), state(in)), in)));
+                        Operation.DEAD_LETTERS_REQUEUE, in -> found(entities().requeue(in.text("id")), in)),
+                Route.change(Operation.DEAD_LETTERS_DROP, in -> found(entities().drop(in.text("id"), state(in)), in)));
     }
 
     private List<StoredMessage> messages(Arguments in) {
@@ -165,13 +116,9 @@ record ServiceRoutes(Services services) {
 
     private List<Route> entityStates() {
         return List.of(
-                Route.list(
-                        "entities/states",
-                        "shard limit",
-                        "Lists the largest saved states of entities.",
-                        SavedState.class,
-                        in -> entities().largestStates(in.text("shard"), in.number("limit", 100))),
-                Route.change("entities/delete-state", "type! id!", "Deletes the saved state of an entity.", in -> {
+                Route.list(Operation.ENTITIES_STATES, SavedState.class, in -> entities()
+                        .largestStates(in.text("shard"), in.number("limit", 100))),
+                Route.change(Operation.ENTITIES_DELETE_STATE, in -> {
                     if (!entities().deleteState(in.text("type"), in.text("id"))) {
                         throw new Rejection(
                                 404,

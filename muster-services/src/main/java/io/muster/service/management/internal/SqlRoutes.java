@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.sql.AheadList;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.StepOwner;
@@ -15,18 +16,12 @@ record SqlRoutes(Services services) {
     List<Route> routes() {
         return List.of(
                 Route.list(
-                        "sql/ahead",
-                        "after limit",
-                        "Lists the executions and entities whose SQL steps have committed after the restored backup.",
+                        Operation.SQL_AHEAD,
                         SqlOperations.Ahead.class,
                         in -> list().page(in.text("after"), in.number("limit", 100)).stream()
                                 .map(this::shown)
                                 .toList()),
-                Route.change(
-                        "sql/ahead/dismiss",
-                        "id!",
-                        "Removes one such entry or all, so that a new execution with its key runs its SQL steps.",
-                        in -> dismiss(in.text("id"))));
+                Route.change(Operation.SQL_AHEAD_DISMISS, in -> dismiss(in.text("id"))));
     }
 
     private AheadList list() {

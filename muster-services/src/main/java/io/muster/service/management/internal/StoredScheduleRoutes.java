@@ -2,6 +2,8 @@ package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
 import io.muster.service.Services;
+import io.muster.service.internal.operations.Declaration;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.job.Overlap;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredScheduleStatus;
@@ -21,46 +23,21 @@ import java.util.stream.Stream;
 
 /** The routes below {@code stored-schedules}. No response contains the argument of a schedule. */
 record StoredScheduleRoutes(Supplier<Services> services) {
-    private static final String TIMES = "cron every zone start end overlap catchUp";
 
     List<Route> routes() {
         return List.of(
-                Route.list(
-                        "stored-schedules",
-                        "prefix after limit",
-                        "Lists the stored schedules by name.",
-                        StoredScheduleStatus.class,
-                        in -> schedules().list(in.text("prefix"), in.text("after"), in.number("limit", 100))),
-                Route.get(
-                        "stored-schedules/status",
-                        "name!",
-                        "Describes a stored schedule.",
-                        StoredScheduleStatus.class,
-                        this::find),
-                Route.post(
-                        "stored-schedules/put",
-                        "name! type! " + TIMES + " " + WorkflowRoutes.OCCURRENCE,
-                        "Creates or replaces a stored schedule.",
-                        StoredScheduleOperations.Stored.class,
-                        this::put),
+                Route.list(Operation.STORED_SCHEDULES, StoredScheduleStatus.class, in -> schedules()
+                        .list(in.text("prefix"), in.text("after"), in.number("limit", 100))),
+                Route.of(Operation.STORED_SCHEDULES_STATUS, StoredScheduleStatus.class, this::find),
+                Route.of(Operation.STORED_SCHEDULES_PUT, StoredScheduleOperations.Stored.class, this::put),
+                Route.change(Operation.STORED_SCHEDULES_RESCHEDULE, this::reschedule),
+                Route.change(Operation.STORED_SCHEDULES_PAUSE, in -> schedules().pause(in.text("name"))),
                 Route.change(
-                        "stored-schedules/reschedule",
-                        "name! " + TIMES,
-                        "Changes the given times, and keeps the rest.",
-                        this::reschedule),
-                Route.change("stored-schedules/pause", "name!", "Stops starting occurrences.", in -> schedules()
-                        .pause(in.text("name"))),
-                Route.change(
-                        "stored-schedules/resume", "name!", "Ends the pause of a stored schedule.", in -> schedules()
-                                .resume(in.text("name"))),
-                Route.change(
-                        "stored-schedules/backfill",
-                        "name! from! to!",
-                        "Starts the occurrences of a past period.",
-                        this::backfill),
-                Route.change("stored-schedules/cancel-backfill", "name!", "Ends a backfill.", in -> schedules()
+                        Operation.STORED_SCHEDULES_RESUME, in -> schedules().resume(in.text("name"))),
+                Route.change(Operation.STORED_SCHEDULES_BACKFILL, this::backfill),
+                Route.change(Operation.STORED_SCHEDULES_CANCEL_BACKFILL, in -> schedules()
                         .cancelBackfill(in.text("name"))),
-                Route.change("stored-schedules/delete", "name!", "Removes a stored schedule.", this::delete));
+                Route.change(Operation.STORED_SCHEDULES_DELETE, this::delete));
     }
 
     private StoredSchedules schedules() {
@@ -91,8 +68,9 @@ record StoredScheduleRoutes(Supplier<Services> services) {
     }
 
     private void reschedule(Arguments in) {
-        if (Stream.of(TIMES.split(" ", -1)).allMatch(name -> in.text(name).isEmpty())) {
-            throw new Rejection(400, "no change is given: give one of " + TIMES.replace(" ", ", "));
+        if (Stream.of(Declaration.TIMES.split(" ", -1))
+                .allMatch(name -> in.text(name).isEmpty())) {
+            throw new Rejection(400, "no change is given: give one of " + Declaration.TIMES.replace(" ", ", "));
         }
         schedules().reschedule(in.text("name"), times(in, find(in).schedule()));
     }

@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.RetryStep;
@@ -26,13 +27,6 @@ import java.util.stream.Stream;
 
 /** The routes below {@code workflows}. */
 record WorkflowRoutes(Supplier<Workflows> workflows) {
-    /** The parameters of a start that the occurrences of a stored schedule can have too. */
-    static final String OCCURRENCE = "input delay deadline attribute queue queueKey priority";
-
-    static final String START = OCCURRENCE + " startAt ifClosed";
-
-    private static final String FILTER = "type state attribute since before after limit";
-    private static final String MESSAGE = "type! key! name! value! valueType idempotencyKey";
 
     /** The codes by which an engine says that it cannot show the data of an execution. */
     private static final Set<String> NO_DETAILS = Set.of("MUSTER-0871", "MUSTER-0902");
@@ -45,124 +39,56 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
 
     private List<Route> lists() {
         return List.of(
-                Route.get(
-                        "workflows",
-                        "type state prefix after limit",
-                        "Lists executions by type and key.",
+                Route.of(
+                        Operation.WORKFLOWS,
                         WorkflowPage.class,
                         in -> shown(in, workflows.get().list(query(in)))),
-                Route.get(
-                        "workflows/search",
-                        FILTER,
-                        "Lists executions, the latest start first.",
+                Route.of(
+                        Operation.WORKFLOWS_SEARCH,
                         WorkflowPage.class,
                         in -> shown(in, workflows.get().search(search(in)))),
-                Route.list(
-                        "workflows/counts",
-                        "",
-                        "Counts the executions by type and state.",
-                        WorkflowSearch.Count.class,
-                        in -> workflows.get().counts()),
-                Route.list(
-                        "workflows/types",
-                        "",
-                        "Lists this node's workflows, with the types of their inputs and signals.",
-                        JsonCalls.Signature.class,
-                        in -> json().signatures()));
+                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows
+                        .get()
+                        .counts()),
+                Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, in -> json().signatures()));
     }
 
     private List<Route> reads() {
         return List.of(
-                Route.get(
-                        "workflows/execution",
-                        "type! key!",
-                        "Describes an execution; an administrator also gets its values.",
-                        WorkflowViews.Execution.class,
-                        in -> new WorkflowViews(in.caller).execution(details(in))),
-                Route.list(
-                        "workflows/history",
-                        "type! key!",
-                        "Lists the steps of an execution, the replaced ones first; an administrator also gets values.",
-                        WorkflowViews.Step.class,
-                        in -> details(in).steps().stream()
-                                .map(new WorkflowViews(in.caller)::step)
-                                .toList()),
-                Route.list(
-                        "workflows/retry-preview",
-                        "type! key! slot anew",
-                        "Lists the recorded steps that a retry would run again.",
-                        RetryStep.class,
-                        this::previewRetry),
-                Route.get(
-                        "workflows/published",
-                        "type! key!",
-                        "Returns the published values by name. They are null for a monitor.",
-                        Map.class,
-                        in -> new WorkflowViews(in.caller)
-                                .execution(execution(in).details())
-                                .published()),
-                Route.post(
-                        "workflows/export",
-                        "type! key!",
-                        "Returns the history for a replay in a test, with no value masked.",
-                        byte[].class,
-                        in -> {
-                            byte[] text = execution(in).export().getBytes(StandardCharsets.UTF_8);
-                            return ApiResponse.of(200, "application/octet-stream", out -> out.write(text));
-                        }));
+                Route.of(
+                        Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> new WorkflowViews(in.caller)
+                                .execution(details(in))),
+                Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, in -> details(in).steps().stream()
+                        .map(new WorkflowViews(in.caller)::step)
+                        .toList()),
+                Route.list(Operation.WORKFLOWS_RETRY_PREVIEW, RetryStep.class, this::previewRetry),
+                Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> new WorkflowViews(in.caller)
+                        .execution(execution(in).details())
+                        .published()),
+                Route.of(Operation.WORKFLOWS_EXPORT, byte[].class, in -> {
+                    byte[] text = execution(in).export().getBytes(StandardCharsets.UTF_8);
+                    return ApiResponse.of(200, "application/octet-stream", out -> out.write(text));
+                }));
     }
 
     private List<Route> repairs() {
         return List.of(
-                Route.change(
-                        "workflows/cancel",
-                        "type! key!",
-                        "Cancels an execution; its compensations run.",
-                        in -> execution(in).cancel()),
-                Route.change(
-                        "workflows/terminate",
-                        "type! key! reason",
-                        "Ends an execution without compensations.",
-                        in -> execution(in)
-                                .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
-                Route.change("workflows/resume", "type! key!", "Replays a parked execution.", in -> execution(in)
-                        .resume()),
-                Route.change(
-                        "workflows/retry",
-                        "type! key! slot anew",
-                        "Continues a failed or parked execution from its failed step, or from a slot.",
-                        this::retry),
-                Route.change(
-                        "workflows/restart",
-                        "type! key!",
-                        "Runs a closed or parked execution again from the top.",
-                        in -> execution(in).restart()),
-                Route.change("workflows/delete", "type! key!", "Deletes a closed execution.", in -> execution(in)
-                        .delete()),
-                Route.post(
-                        "workflows/apply",
-                        "action! dryRun all " + FILTER,
-                        "Retries, cancels or terminates the executions on one page of a search.",
-                        WorkflowSearch.Progress.class,
-                        this::apply));
+                Route.change(Operation.WORKFLOWS_CANCEL, in -> execution(in).cancel()),
+                Route.change(Operation.WORKFLOWS_TERMINATE, in -> execution(in)
+                        .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
+                Route.change(Operation.WORKFLOWS_RESUME, in -> execution(in).resume()),
+                Route.change(Operation.WORKFLOWS_RETRY, this::retry),
+                Route.change(Operation.WORKFLOWS_RESTART, in -> execution(in).restart()),
+                Route.change(Operation.WORKFLOWS_DELETE, in -> execution(in).delete()),
+                Route.of(Operation.WORKFLOWS_APPLY, WorkflowSearch.Progress.class, this::apply));
     }
 
     private List<Route> messages() {
         return List.of(
-                Route.post(
-                        "workflows/start",
-                        "type! key! " + START + " signal value valueType idempotencyKey",
-                        "Starts an execution. With a signal, it signals an open execution instead, if there is one.",
-                        WorkflowViews.Started.class,
-                        this::start),
-                Route.change("workflows/signal", MESSAGE, "Sends a signal.", in -> json().signal(
+                Route.of(Operation.WORKFLOWS_START, WorkflowViews.Started.class, this::start),
+                Route.change(Operation.WORKFLOWS_SIGNAL, in -> json().signal(
                                 in.text("type"), in.text("key"), message(in, "name"))),
-                Route.post(
-                        "workflows/request",
-                        MESSAGE,
-                        "Sends a request, and waits for its answer.",
-                        WorkflowViews.Answer.class,
-                        this::request));
+                Route.of(Operation.WORKFLOWS_REQUEST, WorkflowViews.Answer.class, this::request));
     }
 
     private static WorkflowPage shown(Arguments in, WorkflowPage page) {

@@ -1,0 +1,12 @@
+package io.muster.service.internal.operations;
+
+import java.util.List;
+
+/** Sends requests to the management API. */
+public interface Requests {
+    /** Sends a request, and returns the elements of its response. */
+    <T> List<T> list(Class<T> type, Operation.Call call);
+
+    /** Sends a change. */
+    void run(Operation.Call call);
+}
