@@ -6,7 +6,9 @@ public enum CloseReason {
     CLOSED,
     /** The node is stopping. */
     STOPPED,
-    /** A transient subscriber fell too far behind. Its waiting messages were dropped. */
+    /**
+     * A transient subscriber fell too far behind. Its waiting messages were dropped, or given to their producer's sink.
+     */
     TOO_SLOW,
     /** A transient subscriber got a message of another type, or one that it cannot decode. */
     WRONG_TYPE,

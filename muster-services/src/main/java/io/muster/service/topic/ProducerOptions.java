@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * @param minConsumers the number of consumers that a send waits for
  * @param maxConsumers the number of consumers beyond which subscribers are refused
  * @param buffer the number of messages that may wait for one consumer
- * @param maxLag how long the oldest message of a full buffer may wait before its consumer is cut off
+ * @param maxLag how long a consumer whose buffer is full may take no message before it is cut off
  */
 public record ProducerOptions(
         Predicate<? super Member> consumers,
@@ -97,9 +97,9 @@ public record ProducerOptions(
     }
 
     /**
-     * {@return options that tolerate a slow consumer for another time}
+     * {@return options that tolerate a consumer without progress for another time}
      *
-     * @param time the time; a very long one lets the slowest consumer set the pace
+     * @param time the time; with a very long one, a consumer that hangs stops the producer
      */
     public ProducerOptions withMaxLag(Duration time) {
         return new ProducerOptions(consumers, claims, minConsumers, maxConsumers, buffer, time);

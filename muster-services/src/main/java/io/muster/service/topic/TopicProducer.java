@@ -43,7 +43,9 @@ public interface TopicProducer<T> extends AutoCloseable {
     /** {@return the channels to all known subscribers, including the refused ones} */
     List<ChannelStatus> channels();
 
-    /** Delivers the buffered messages for up to five seconds, gives up the rest, and ends all channels. */
+    /**
+     * Delivers the buffered messages, and ends all channels. It gives up a consumer that takes none for five seconds.
+     */
     @Override
     void close();
 }

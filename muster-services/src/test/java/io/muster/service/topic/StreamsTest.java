@@ -105,7 +105,7 @@ final class StreamsTest {
                 assertThrows(SubscriptionClosedException.class, slow::tryReceive)
                         .closeReason());
         assertEquals(
-                range(2, 6).stream()
+                range(0, 6).stream()
                         .map(i -> new Undelivered<>(i, Optional.of("n3"), CloseReason.TOO_SLOW))
                         .toList(),
                 undelivered);
@@ -149,6 +149,68 @@ final class StreamsTest {
         assertEquals(List.of(), undelivered);
     }
 
+    private Subscription steady(String node, List<Integer> got) {
+        return topic(node).subscribe(ANY.withBuffer(20), message -> {
+            cluster.sim().node(node).host().sleep(Duration.ofSeconds(1));
+            got.add(message);
+        });
+    }
+
+    @Test
+    void aSteadyConsumerOutlastsTheLagAndTheClose() throws Exception {
+        List<Integer> got = new ArrayList<>();
+        Subscription steady = steady("n2", got);
+        try (TopicProducer<Integer> producer = producer(SMALL.withBuffer(20))) {
+            send(producer, 0, 60);
+            // The buffer that the producer keeps full must not count against a publisher's message.
+            topic("n3").publish(-1);
+        }
+        run(30);
+        assertTrue(got.remove(Integer.valueOf(-1)));
+        assertEquals(range(0, 60), got);
+        assertEquals(List.of(), undelivered);
+        assertFalse(steady.closed().toCompletableFuture().isDone());
+    }
+
+    @Test
+    void theSinkGetsExactlyWhatAClosedSubscriberHasNotTaken() throws Exception {
+        TopicReceiver<Integer> receiver = topic("n2").receiver(ANY);
+        send(producer(SMALL), 0, 10);
+        run(1);
+        for (int i = 0; i < 4; i++) {
+            assertEquals(Optional.of(i), receiver.tryReceive());
+        }
+        receiver.close();
+        run(1);
+        assertEquals(
+                range(4, 10), undelivered.stream().map(Undelivered::message).toList());
+    }
+
+    @Test
+    void theSinkGetsTheBufferOfASubscriberWhoseNodeCrashes() throws Exception {
+        TopicReceiver<Integer> receiver = topic("n2").receiver(ANY);
+        send(producer(SMALL), 0, 10);
+        assertEquals(Optional.of(0), receiver.receive(LONG));
+        run(1);
+        cluster.sim().crash("n2");
+        run(10);
+        assertEquals(
+                range(1, 10), undelivered.stream().map(Undelivered::message).toList());
+    }
+
+    @Test
+    void aNodeThatStopsLeavesASteadyConsumerItsBuffer() throws Exception {
+        List<Integer> got = new ArrayList<>();
+        Subscription steady = steady("n2", got);
+        send(producer(SMALL.withBuffer(20)), 0, 40);
+        cluster.sim().stop("n1");
+        run(40);
+        assertFalse(undelivered.isEmpty());
+        undelivered.forEach(lost -> got.add(lost.message()));
+        assertEquals(range(0, 40), List.copyOf(new TreeSet<>(got)));
+        assertFalse(steady.closed().toCompletableFuture().isDone());
+    }
+
     @Test
     void aCloseThatLeavesMessagesBehindIsNoOrderlyEnd() throws Exception {
         Subscription stuck = topic("n2").receiver(FROM_N1.withBuffer(1));
@@ -157,7 +219,7 @@ final class StreamsTest {
         }
         run(1);
         assertEquals(CloseReason.TOO_SLOW, reason(stuck));
-        assertEquals(range(1, 3), undelivered.stream().map(Undelivered::message).toList());
+        assertEquals(range(0, 3), undelivered.stream().map(Undelivered::message).toList());
     }
 
     @Test

@@ -40,11 +40,33 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
             List<Item> items,
             @Nullable CloseReason ended) {}
 
-    /** A subscriber, with the last sequence number that it has accepted and the free places in its buffer. */
-    record Credit(long subscriber, boolean wanted, long accepted, int free) {}
+    /**
+     * A subscriber, with the last sequence number that it has accepted and the free places in its buffer.
+     *
+     * @param progress what its application has taken; null from a release that does not tell
+     */
+    record Credit(
+            long subscriber,
+            boolean wanted,
+            long accepted,
+            int free,
+            @Nullable Progress progress) {}
 
-    /** The response. */
-    record Credits(List<Credit> all) {
+    /**
+     * What an application has taken from the buffer of its subscriber.
+     *
+     * @param sequence the last sequence number of the producer that asks
+     * @param count the number of messages of all senders
+     */
+    record Progress(long sequence, long count) {}
+
+    /**
+     * The response.
+     *
+     * @param ended the last credits of the request's subscribers that have ended; null from a release that does not
+     *     tell
+     */
+    record Credits(List<Credit> all, @Nullable List<Credit> ended) {
         static final TypeCodec<Credits> CODEC = ServiceCodecs.of(Credits.class);
     }
 }

@@ -53,7 +53,9 @@ final class ChannelProducer<T> implements TopicProducer<T> {
     private volatile CompletableFuture<Boolean> progress = new CompletableFuture<>();
     private volatile @Nullable Thread driverThread;
     private @Nullable CloseReason closing;
+    private boolean stopping;
     private long flushUntil;
+    private long endBy;
 
     ChannelProducer(
             TransientHub hub,
@@ -154,8 +156,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                 return Result.FULL;
             }
             if (!connected.isEmpty()) {
-                buffer(new OutgoingChannel.Buffered(
-                        new ChannelExchange.Item(hub.nextNumber(), value), host.nanoTime()));
+                buffer(new ChannelExchange.Item(hub.nextNumber(), value));
                 return Result.SENT;
             }
         }
@@ -163,7 +164,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
         return Result.SENT;
     }
 
-    private void buffer(OutgoingChannel.Buffered message) {
+    private void buffer(ChannelExchange.Item message) {
         connected.forEach((channel, link) -> {
             channel.add(message);
             if (channel.isOverflowing()) {
@@ -240,7 +241,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
         links.forEach((id, link) -> {
             link.receive(now);
             if (!members.contains(id)) {
-                link.terminateAll(CloseReason.NOT_FOUND);
+                link.channels().forEach(link::lose);
             }
         });
         links.keySet().retainAll(members);
@@ -249,8 +250,12 @@ final class ChannelProducer<T> implements TopicProducer<T> {
 
     private void admit(Set<String> allowed, long now) {
         links.forEach((id, link) -> link.channels().forEach(channel -> {
-            CloseReason refusal =
-                    link.isSilent(now) ? CloseReason.NOT_FOUND : refusal(channel, allowed.contains(id), now);
+            if (link.isSilent(now)) {
+                link.lose(channel);
+                connected.remove(channel);
+                return;
+            }
+            CloseReason refusal = refusal(channel, allowed.contains(id), now);
             if (refusal == null) {
                 link.connect(channel, hub::nextNumber);
                 connected.put(channel, link);
@@ -262,7 +267,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
     }
 
     private @Nullable CloseReason refusal(OutgoingChannel channel, boolean allowed, long now) {
-        if (channel.meter().reason() == CloseReason.TOO_SLOW || channel.isTooSlow(now)) {
+        if (channel.meter().reason() == CloseReason.TOO_SLOW || channel.isTooSlow()) {
             return CloseReason.TOO_SLOW;
         }
         if (!allowed || !channel.isWanted()) {
@@ -273,18 +278,32 @@ final class ChannelProducer<T> implements TopicProducer<T> {
             if (!channel.meter().isConnected()) {
                 return Objects.requireNonNullElse(channel.meter().reason(), CloseReason.NOT_FOUND);
             }
-            return channel.isEmpty() ? closing : now - flushUntil >= 0 ? CloseReason.TOO_SLOW : null;
+            return channel.isEmpty() ? closing : flushRefusal(channel, now);
         }
         return connected.containsKey(channel) || connected.size() < options.maxConsumers()
                 ? null
                 : CloseReason.NO_CAPACITY;
     }
 
+    /** A close waits for each subscriber that makes progress, unless the node stops. */
+    private @Nullable CloseReason flushRefusal(OutgoingChannel channel, long now) {
+        if (now - flushUntil < 0) {
+            return null;
+        }
+        if (channel.hasStalledFor(FLUSH)) {
+            return CloseReason.TOO_SLOW;
+        }
+        if (stopping || now - channel.progressAt() >= 2 * FLUSH.toNanos()) {
+            return CloseReason.NOT_FOUND;
+        }
+        endBy = now + AFTER_FLUSH.toNanos();
+        return null;
+    }
+
     private boolean hasClosed(long now) {
         return closing != null
                 && connected.isEmpty()
-                && (links.values().stream().allMatch(ProducerLink::isSettled)
-                        || now - flushUntil >= AFTER_FLUSH.toNanos());
+                && (links.values().stream().allMatch(ProducerLink::isSettled) || now - endBy >= 0);
     }
 
     private void end() {
@@ -303,19 +322,26 @@ final class ChannelProducer<T> implements TopicProducer<T> {
 
     /** Refuses further messages, and returns the time by which the driver should have ended. */
     synchronized long beginClose(CloseReason reason) {
+        stopping |= reason == CloseReason.STOPPED;
         if (closing == null) {
             closing = reason;
             flushUntil = Waits.deadline(host, FLUSH);
+            endBy = flushUntil + AFTER_FLUSH.toNanos();
             driver.wake();
         }
-        return flushUntil + AFTER_FLUSH.toNanos();
+        return endBy;
     }
 
     @Override
     public void close() {
         long deadline = beginClose(CloseReason.CLOSED);
         if (!Thread.currentThread().equals(driverThread)) {
-            Waits.doneUninterruptibly(host, ended, Waits.left(host, deadline));
+            while (!Waits.doneUninterruptibly(host, ended, Waits.left(host, deadline))) {
+                deadline = beginClose(CloseReason.CLOSED);
+                if (!Waits.left(host, deadline).isPositive()) {
+                    break;
+                }
+            }
             // A driver that is stuck in the application's code must not keep the topic's name.
             hub.remove(topic, this);
         }

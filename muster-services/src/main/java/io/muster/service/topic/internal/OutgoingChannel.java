@@ -10,24 +10,31 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The producer's end of a channel: the messages that one subscriber has not accepted yet. Not thread-safe. */
+/**
+ * The producer's end of a channel: the messages that one subscriber's application has not taken yet. Not thread-safe.
+ */
 final class OutgoingChannel {
     private static final int BYTES_MAX = 8 << 20;
-
-    /** A message, which all channels of a producer share. */
-    record Buffered(ChannelExchange.Item item, long since) {}
 
     private final long subscriber;
     private final ChannelMeter meter;
     private final ProducerOptions options;
-    private final ArrayDeque<Buffered> buffer = new ArrayDeque<>();
+    private final ArrayDeque<ChannelExchange.Item> buffer = new ArrayDeque<>();
+
+    /** The messages in the subscriber's buffer, which bounds them. The sink gets them if the subscriber drops them. */
+    private final ArrayDeque<ChannelExchange.Item> accepted = new ArrayDeque<>();
+
     private long bytes;
     private long connection;
     private boolean interrupted;
     private int credit;
     private boolean wanted;
+    private long taken;
+    private long progressAt;
+    private long answeredAt;
 
     OutgoingChannel(MusterNode node, long subscriber, ProducerOptions options) {
         this.subscriber = subscriber;
@@ -63,44 +70,79 @@ final class OutgoingChannel {
         return bytes >= 2 * BYTES_MAX;
     }
 
-    boolean isTooSlow(long now) {
-        return isFull() && Duration.ofNanos(now - buffer.getFirst().since).compareTo(options.maxLag()) >= 0;
+    boolean isTooSlow() {
+        return isFull() && hasStalledFor(options.maxLag());
+    }
+
+    /** Only the subscriber's answers count, so a delay of the network or of the producer is not held against it. */
+    boolean hasStalledFor(Duration time) {
+        return Duration.ofNanos(answeredAt - progressAt).compareTo(time) >= 0;
+    }
+
+    /** Returns when the subscriber was last known to take messages or to have space. */
+    long progressAt() {
+        return progressAt;
+    }
+
+    /** Returns whether the application has yet to take a message. */
+    boolean hasPending() {
+        return !buffer.isEmpty() || !accepted.isEmpty();
     }
 
     boolean canSend() {
         return credit > 0 && !buffer.isEmpty();
     }
 
-    void add(Buffered message) {
+    void add(ChannelExchange.Item message) {
         buffer.add(message);
-        bytes += message.item.size();
+        bytes += message.size();
     }
 
     /** Returns the next messages within the credit. Only the last may exceed the budget of bytes. */
     ChannelExchange.Part next(long budget) {
         List<ChannelExchange.Item> items = new ArrayList<>();
         long left = budget;
-        for (Iterator<Buffered> each = buffer.iterator(); each.hasNext() && left > 0 && items.size() < credit; ) {
-            items.add(each.next().item);
+        for (Iterator<ChannelExchange.Item> each = buffer.iterator();
+                each.hasNext() && left > 0 && items.size() < credit; ) {
+            items.add(each.next());
             left -= items.getLast().size();
         }
         return new ChannelExchange.Part(subscriber, connection, interrupted, items, meter.reason());
     }
 
-    void onCredit(ChannelExchange.Credit granted) {
+    void onCredit(ChannelExchange.Credit granted, long now) {
+        ChannelExchange.Progress progress = Objects.requireNonNullElse(
+                granted.progress(), new ChannelExchange.Progress(granted.accepted(), granted.accepted()));
+        if (connection == 0 || credit > 0 || granted.free() > 0 || progress.count() != taken) {
+            progressAt = now;
+        }
+        taken = progress.count();
+        answeredAt = now;
         wanted = granted.wanted();
         credit = granted.free();
-        while (!buffer.isEmpty() && buffer.getFirst().item.sequence() <= granted.accepted()) {
-            ChannelExchange.Item item = buffer.remove().item;
+        while (!buffer.isEmpty() && buffer.getFirst().sequence() <= granted.accepted()) {
+            ChannelExchange.Item item = buffer.remove();
             bytes -= item.size();
             meter.count(item.value());
+            accepted.add(item);
+        }
+        while (!accepted.isEmpty() && accepted.getFirst().sequence() <= progress.sequence()) {
+            accepted.remove();
         }
     }
 
-    /** Ends the channel, and passes its messages to an action. */
+    /**
+     * Passes the messages in the subscriber's buffer to an action, because the subscriber has lost them or may have.
+     */
+    void giveUpAccepted(Consumer<Bytes> undelivered) {
+        accepted.forEach(message -> undelivered.accept(message.value()));
+        accepted.clear();
+    }
+
+    /** Ends the channel, and passes the messages that the subscriber has not accepted to an action. */
     void terminate(CloseReason reason, Consumer<Bytes> undelivered) {
         meter.terminate(reason);
-        buffer.forEach(message -> undelivered.accept(message.item.value()));
+        buffer.forEach(message -> undelivered.accept(message.value()));
         buffer.clear();
         bytes = 0;
     }

@@ -79,13 +79,21 @@ final class ProducerLink {
     void terminate(OutgoingChannel channel, CloseReason reason) {
         if (channel.meter().reason() != reason && channel.meter().reason() != CloseReason.TOO_SLOW) {
             unannounced = true;
-            channel.terminate(
-                    reason, message -> undelivered.accept(new Undelivered<>(message, Optional.of(peer), reason)));
+            if (reason == CloseReason.TOO_SLOW) {
+                channel.giveUpAccepted(sink(reason));
+            }
+            channel.terminate(reason, sink(reason));
         }
     }
 
-    void terminateAll(CloseReason reason) {
-        channels.values().forEach(channel -> terminate(channel, reason));
+    /** Ends the channel of a subscriber that is gone or silent, so that the fate of its buffer is unknown. */
+    void lose(OutgoingChannel channel) {
+        channel.giveUpAccepted(sink(CloseReason.NOT_FOUND));
+        terminate(channel, CloseReason.NOT_FOUND);
+    }
+
+    private Consumer<Bytes> sink(CloseReason reason) {
+        return message -> undelivered.accept(new Undelivered<>(message, Optional.of(peer), reason));
     }
 
     boolean isSilent(long now) {
@@ -106,16 +114,20 @@ final class ProducerLink {
         }
         heardAt = now;
         Set<Long> gone = new TreeSet<>(channels.keySet());
-        for (ChannelExchange.Credit credit : Objects.requireNonNull(ChannelExchange.Credits.CODEC.decode(ended.join()))
-                .all()) {
+        ChannelExchange.Credits credits = Objects.requireNonNull(ChannelExchange.Credits.CODEC.decode(ended.join()));
+        for (ChannelExchange.Credit last :
+                Objects.requireNonNullElse(credits.ended(), List.<ChannelExchange.Credit>of())) {
+            Optional.ofNullable(channels.get(last.subscriber())).ifPresent(channel -> channel.onCredit(last, now));
+        }
+        for (ChannelExchange.Credit credit : credits.all()) {
             gone.remove(credit.subscriber());
             channels.computeIfAbsent(credit.subscriber(), id -> new OutgoingChannel(node, id, options))
-                    .onCredit(credit);
+                    .onCredit(credit, now);
         }
         for (long subscriber : gone) {
             OutgoingChannel channel = Objects.requireNonNull(channels.remove(subscriber));
-            if (channel.meter().isConnected()) {
-                terminate(channel, CloseReason.NOT_FOUND);
+            if (channel.meter().isConnected() || channel.hasPending()) {
+                lose(channel);
             }
         }
     }
@@ -127,7 +139,7 @@ final class ProducerLink {
         }
         boolean urgent = unannounced || (!failed && channels.values().stream().anyMatch(OutgoingChannel::canSend));
         // A subscriber does not report that its buffer has space again, so the producer asks.
-        boolean blocked = !channels.values().stream().allMatch(OutgoingChannel::isEmpty);
+        boolean blocked = channels.values().stream().anyMatch(OutgoingChannel::hasPending);
         long wait = urgent ? 0 : sentAt + (blocked ? backoff : IDLE_NANOS) - now;
         if (wait > 0) {
             return wait;

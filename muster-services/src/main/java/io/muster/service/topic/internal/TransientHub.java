@@ -15,6 +15,7 @@ import io.muster.service.topic.CloseReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,10 +54,16 @@ final class TransientHub {
         static final TypeCodec<Batch> CODEC = ServiceCodecs.of(Batch.class);
     }
 
+    private record Ended(TransientSubscriber<?> subscriber, long at) {}
+
     private final MusterNode node;
     private final HandlerScope scope;
     private final List<TransientSubscriber<?>> subscribers = new CopyOnWriteArrayList<>();
     private final Map<String, ChannelProducer<?>> producers = new ConcurrentSkipListMap<>();
+
+    /** Subscribers that have ended lately, by id, so that producers learn which messages they have dropped. */
+    private final Map<Long, Ended> ended = new LinkedHashMap<>();
+
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean maintained = new AtomicBoolean();
     private final long incarnation;
@@ -141,6 +148,12 @@ final class TransientHub {
     }
 
     void remove(TransientSubscriber<?> subscriber) {
+        synchronized (ended) {
+            ended.put(subscriber.id(), new Ended(subscriber, node.host().nanoTime()));
+            if (ended.size() > SUBSCRIBERS_MAX) {
+                ended.remove(ended.keySet().iterator().next());
+            }
+        }
         subscribers.remove(subscriber);
     }
 
@@ -154,6 +167,7 @@ final class TransientHub {
             maintenance.start(() -> {
                 Set<String> ids = members().keySet();
                 subscribers.forEach(subscriber -> subscriber.expireSources(ids));
+                forgetEnded();
                 conditions.check();
                 if (node.glance(TopicState.GROUP).phase() == ClusterStatus.Phase.STOPPED) {
                     // The application closed the node without closing its services.
@@ -161,6 +175,13 @@ final class TransientHub {
                 }
                 return PERIOD;
             });
+        }
+    }
+
+    private void forgetEnded() {
+        long now = node.host().nanoTime();
+        synchronized (ended) {
+            ended.values().removeIf(each -> now - each.at >= 2 * ProducerLink.SILENCE.toNanos());
         }
     }
 
@@ -212,10 +233,22 @@ final class TransientHub {
         ChannelExchange request = Objects.requireNonNull(ChannelExchange.CODEC.decode(body));
         Map<Long, ChannelExchange.Part> parts = new HashMap<>();
         request.parts().forEach(part -> parts.put(part.subscriber(), part));
-        return ChannelExchange.Credits.CODEC.encode(new ChannelExchange.Credits(subscribers(request.topic())
+        List<ChannelExchange.Credit> open = subscribers(request.topic())
                 .limit(ChannelExchange.SUBSCRIBERS_MAX)
-                .map(subscriber -> subscriber.exchange(request, parts.get(subscriber.id())))
-                .toList()));
+                .map(subscriber -> subscriber.exchange(request, parts.remove(subscriber.id())))
+                .toList();
+        List<Ended> gone;
+        synchronized (ended) {
+            gone = parts.keySet().stream()
+                    .map(ended::get)
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+        return ChannelExchange.Credits.CODEC.encode(new ChannelExchange.Credits(
+                open,
+                gone.stream()
+                        .flatMap(each -> each.subscriber.lastCredit(request).stream())
+                        .toList()));
     }
 
     List<ChannelStatus> channels() {

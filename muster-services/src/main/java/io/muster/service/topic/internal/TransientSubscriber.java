@@ -38,7 +38,8 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
 
     private static final int BYTES_MAX = 16 << 20;
 
-    private record Waiting(Message message, long since) {}
+    /** A message in the buffer; {@code onTaken} tells its source when the application takes it. */
+    private record Waiting(Message message, long since, Runnable onTaken) {}
 
     /** What this subscriber knows of one sending node. */
     private final class Source {
@@ -49,6 +50,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         long incarnation;
         long connection;
         long accepted;
+        long taken;
     }
 
     private final TransientHub hub;
@@ -66,6 +68,11 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
     private CompletableFuture<Boolean> arrival = new CompletableFuture<>();
     private long bytes;
+    private long taken;
+
+    /** The waiting messages that no producer has sent. A producer keeps the buffer full without harm. */
+    private int published;
+
     private @Nullable CloseReason endWhenEmpty;
     private volatile @Nullable CloseReason ended;
 
@@ -115,7 +122,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private synchronized boolean enqueue(@Nullable String from, Message message) {
         if (ended != null
                 || bytes > BYTES_MAX
-                || (waiting.size() >= options.buffer() && host.nanoTime() - waiting.getFirst().since >= LAG_NANOS)) {
+                || (published >= options.buffer() && host.nanoTime() - waiting.getFirst().since >= LAG_NANOS)) {
             return false;
         }
         if (from != null) {
@@ -124,12 +131,13 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             source.meter.connect();
             source.meter.count(message.value());
         }
-        append(message);
+        published++;
+        append(message, () -> published--);
         return true;
     }
 
-    private void append(Message message) {
-        waiting.add(new Waiting(message, host.nanoTime()));
+    private void append(Message message, Runnable onTaken) {
+        waiting.add(new Waiting(message, host.nanoTime(), onTaken));
         bytes += message.size();
         arrival.complete(true);
         if (handler != null && idle.isDone()) {
@@ -155,13 +163,25 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             } else if (part != null && endWhenEmpty == null && ended == null) {
                 accept(source, request.type(), part.items());
             }
-            credit = new ChannelExchange.Credit(id, wanted && endWhenEmpty == null, source.accepted, free());
+            credit = credit(source, wanted && endWhenEmpty == null);
         }
         if (reason == CloseReason.TOO_SLOW) {
             end(reason);
         }
         endIfEmpty();
         return credit;
+    }
+
+    private ChannelExchange.Credit credit(Source source, boolean wanted) {
+        return new ChannelExchange.Credit(
+                id, wanted, source.accepted, free(), new ChannelExchange.Progress(source.taken, taken));
+    }
+
+    /** Returns what this subscriber, which has ended, has taken from the sender of a request. */
+    synchronized Optional<ChannelExchange.Credit> lastCredit(ChannelExchange request) {
+        return Optional.ofNullable(sources.get(request.from()))
+                .filter(source -> source.incarnation == request.incarnation())
+                .map(source -> credit(source, false));
     }
 
     /** Follows the producer's connection, and returns whether an earlier one has ended without notice. */
@@ -172,6 +192,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             source.incarnation = request.incarnation();
             source.connection = 0;
             source.accepted = 0;
+            source.taken = 0;
         }
         if (part == null || part.connection() <= source.connection) {
             return restarted && wasConnected;
@@ -182,11 +203,14 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
 
     private void accept(Source source, String messageType, List<ChannelExchange.Item> items) {
         source.meter.connect();
+        long incarnation = source.incarnation;
         for (ChannelExchange.Item item : items) {
             if (item.sequence() > source.accepted && free() > 0) {
                 source.accepted = item.sequence();
                 source.meter.count(item.value());
-                append(new Message(topic, messageType, item.value()));
+                append(
+                        new Message(topic, messageType, item.value()),
+                        () -> source.taken = source.incarnation == incarnation ? item.sequence() : 0);
             }
         }
     }
@@ -237,6 +261,8 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             return null;
         }
         bytes -= next.message.size();
+        taken++;
+        next.onTaken.run();
         return next.message;
     }
 
