@@ -1,9 +1,11 @@
 package io.muster.service;
 
 import io.muster.MusterConfig;
+import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -44,7 +46,12 @@ public final class ServiceCluster implements AutoCloseable {
                 .nodes(3)
                 .groups(id -> {
                     services.put(id, Services.prepare(config, List.of(enabled)));
-                    Map<String, CommandHandler> handlers = services.get(id).handlers();
+                    Map<String, CommandHandler> handlers = new LinkedHashMap<>();
+                    if (Boolean.parseBoolean(all.get("muster.placement.enabled"))) {
+                        // Placement needs a group that is on every node.
+                        handlers.put(MusterNode.DEFAULT_GROUP, CommandHandler.NONE);
+                    }
+                    handlers.putAll(services.get(id).handlers());
                     handlers.replaceAll((group, handler) -> decorator.apply(handler));
                     return handlers;
                 })

@@ -282,9 +282,11 @@ final class EntityWorker implements PartWorker {
         for (Activation.Job job = first; job != null; ) {
             boolean completed = false;
             try {
+                leader.code().enter();
                 job.run();
                 completed = true;
             } finally {
+                leader.code().leave();
                 job = finish(entity, job, completed);
             }
         }

@@ -213,8 +213,9 @@ final class PlacementPlan {
     }
 
     /** Returns a change of leader that brings two nodes closer to their weights. */
-    Optional<Handover> handover() {
+    Optional<Handover> handover(Predicate<ShardId> skipped) {
         return shards.stream()
+                .filter(shard -> !skipped.test(shard.id()))
                 .flatMap(shard -> shard.voters().stream().map(to -> new Handover(shard, to)))
                 .filter(handover -> relief(handover) > 0)
                 .max(Comparator.comparingDouble(this::relief));

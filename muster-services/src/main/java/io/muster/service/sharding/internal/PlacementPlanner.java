@@ -8,6 +8,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.RequestException;
 import io.muster.ServiceException;
+import io.muster.codec.Added;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -63,6 +64,10 @@ final class PlacementPlanner {
     private final long startedAt;
     private final Map<ShardId, Long> postponed = new TreeMap<>();
     private final Map<ShardId, Integer> failures = new TreeMap<>();
+
+    /** The shards whose leaders have kept them for running work. They are asked again when no other is left. */
+    private final Set<ShardId> busy = new TreeSet<>();
+
     private volatile boolean draining;
     private volatile boolean stopped;
     private volatile int misplaced;
@@ -75,8 +80,11 @@ final class PlacementPlanner {
 
     record Drain(boolean draining) implements Request {}
 
-    /** Asks the leader of a shard to finish its running work and hand over. */
-    record HandOver(ShardId shard, String to) implements Request {}
+    /** Asks the leader of a shard to hand over; if that is {@code optional}, only without interrupting work. */
+    record HandOver(
+            ShardId shard,
+            String to,
+            @Added(level = 4) @Nullable Boolean optional) implements Request {}
 
     /** The answer to every request; {@code bytes} has the sizes of the shards that the node leads. */
     record Offer(boolean ready, boolean draining, boolean mayLead, int weight, Map<String, Long> bytes) {}
@@ -123,7 +131,8 @@ final class PlacementPlanner {
         switch (request) {
             case Describe describe -> {}
             case Drain drain -> draining = drain.draining();
-            case HandOver handOver -> balancer.handOver(handOver.shard(), handOver.to());
+            case HandOver handOver ->
+                balancer.handOver(handOver.shard(), handOver.to(), !Objects.equals(handOver.optional(), true));
         }
         Map<String, Long> bytes = new TreeMap<>();
         shards.layout().all().stream()
@@ -141,12 +150,12 @@ final class PlacementPlanner {
         return node.requests().send(member, TOPIC, REQUESTS.encode(request), limit);
     }
 
-    private void call(String member, Request request) {
+    private Offer call(String member, Request request) {
         CompletableFuture<byte[]> answer = send(member, request, MOVE);
         if (!Waits.doneUninterruptibly(host, answer, MOVE.plus(ASK))) {
             throw new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + member + "' did not answer");
         }
-        Waits.result(answer);
+        return Objects.requireNonNull(OFFERS.decode(Waits.result(answer)));
     }
 
     void drain(String member, boolean value) {
@@ -162,7 +171,7 @@ final class PlacementPlanner {
                             : "every node holds every shard, so none can be drained of them: set"
                                     + " muster.placement.enabled=true on all nodes");
         }
-        call(member, new Drain(value));
+        var unused = call(member, new Drain(value));
     }
 
     private Survey survey() {
@@ -289,11 +298,17 @@ final class PlacementPlanner {
         Optional<PlacementPlan.Move> move =
                 plan.repair(postponed::containsKey).or(() -> balances ? plan.improvement() : Optional.empty());
         if (move.isPresent()) {
-            carryOut(move.get(), plan);
-            return Duration.ZERO;
+            return carryOut(move.get(), plan, balances) ? Duration.ZERO : Driver.IDLE;
         }
         if (balances) {
-            plan.handover().ifPresent(handover -> handOver(handover.shard(), handover.to()));
+            plan.handover(busy::contains)
+                    .ifPresentOrElse(
+                            handover -> {
+                                if (!handOver(handover.shard(), handover.to(), true)) {
+                                    busy.add(handover.shard().id());
+                                }
+                            },
+                            busy::clear);
         }
         return Driver.IDLE;
     }
@@ -305,22 +320,28 @@ final class PlacementPlanner {
         problem = found;
     }
 
-    private void carryOut(PlacementPlan.Move move, PlacementPlan plan) {
+    /** Returns false if an optional move has to wait for running work. */
+    private boolean carryOut(PlacementPlan.Move move, PlacementPlan plan, boolean optional) {
         PlacementPlan.Shard shard = move.shard();
         String leader = shard.leader();
         if (leader != null && !move.nodes().contains(leader)) {
-            plan.nodes().stream()
+            boolean kept = plan.nodes().stream()
                     .filter(each -> each.state() == NodeShards.State.ACTIVE && each.weight() > 0)
                     .map(PlacementPlan.Node::id)
                     .filter(id -> shard.voters().contains(id) && move.nodes().contains(id))
                     .min(Comparator.comparingInt(plan::led))
-                    .ifPresent(to -> handOver(shard, to));
+                    .map(to -> !handOver(shard, to, optional))
+                    .orElse(false);
+            if (kept && optional) {
+                return false;
+            }
         }
         try {
             node.administration().place(shard.id().name(), move.nodes(), MOVE);
             failures.remove(shard.id());
             node.telemetry().counter("muster_placement_moves_total").increment();
             Driver.LOG.log(Level.INFO, () -> "moved " + move);
+            return true;
         } catch (MembershipException e) {
             if (failures.merge(shard.id(), 1, Integer::sum) >= TRIES) {
                 failures.remove(shard.id());
@@ -333,13 +354,17 @@ final class PlacementPlanner {
         }
     }
 
-    private void handOver(PlacementPlan.Shard shard, String to) {
+    /** Returns whether the leader has given the shard up. */
+    private boolean handOver(PlacementPlan.Shard shard, String to, boolean optional) {
         try {
-            call(Objects.requireNonNull(shard.leader()), new HandOver(shard.id(), to));
+            return !call(Objects.requireNonNull(shard.leader()), new HandOver(shard.id(), to, optional ? true : null))
+                    .bytes()
+                    .containsKey(shard.id().name());
         } catch (RequestException e) {
             // Each try interrupts the shard's work, so the next one for balance waits.
             settledAt = Waits.deadline(host, Waits.max(delay, AFTER_FAILURE));
             Driver.LOG.log(Level.DEBUG, () -> shard.id().name() + " was not handed over: " + e.getMessage());
+            return false;
         }
     }
 }

@@ -138,9 +138,12 @@ final class ShardBalancer {
             if (stopped || owner == null || offer == null || shards.leadingTerm(runner.id()) == 0) {
                 continue;
             }
-            if (weight == 0 || !runner.eligible()) {
+            if (isUnfit(runner)) {
                 handOver(runner, owner);
-            } else if (settled && offer.view() == weights.hashCode() && !offer.declines(runner.id())) {
+            } else if (settled
+                    && offer.view() == weights.hashCode()
+                    && !offer.declines(runner.id())
+                    && runner.quiesce()) {
                 handOver(runner, owner);
                 settledAt = Waits.deadline(node.host(), interval);
                 return interval;
@@ -173,6 +176,7 @@ final class ShardBalancer {
                         voters(node.glance(id.name())).stream()
                                 .filter(able::containsKey)
                                 .toList())
+                .filter(voter -> runner.quiesce())
                 .ifPresent(voter -> {
                     declined.put(id.name(), Objects.requireNonNull(able.get(voter)));
                     own = own.declining(declined.keySet());
@@ -180,9 +184,13 @@ final class ShardBalancer {
                 });
     }
 
+    private boolean isUnfit(ShardRunner runner) {
+        return weight == 0 || !runner.eligible();
+    }
+
     private void giveAwayIfUnfit(ShardRunner runner) {
         ShardId id = runner.id();
-        if (!stopped && shards.leadingTerm(id) > 0 && (weight == 0 || !runner.eligible())) {
+        if (!stopped && shards.leadingTerm(id) > 0 && isUnfit(runner)) {
             successor(id, voters(node.glance(id.name()))).ifPresent(voter -> handOver(runner, voter));
         }
     }
@@ -196,13 +204,14 @@ final class ShardBalancer {
                 .min(Comparator.comparingLong(voter -> ShardLayout.hash(id.name(), voter)));
     }
 
-    /** Lets the running work of a shard finish, and transfers its leadership, if this node leads it. */
-    void handOver(ShardId id, String to) {
+    /** Transfers the leadership of a shard, if this node leads it. Only an urgent transfer interrupts running work. */
+    void handOver(ShardId id, String to, boolean urgent) {
         if (ask(List.of(to)).getOrDefault(to, Offer.NONE).declines(id)) {
             return;
         }
         runners.stream()
                 .filter(runner -> runner.id().equals(id) && !stopped && shards.leadingTerm(id) > 0)
+                .filter(runner -> urgent || runner.quiesce())
                 .forEach(runner -> handOver(runner, to));
     }
 

@@ -111,6 +111,11 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.start(name, quietly(task, () -> {}), true);
     }
 
+    /** Returns the register of running user code, which a hand-over for balance does not interrupt. */
+    public RunningCode code() {
+        return tenure.code();
+    }
+
     /** Stops waiting for a thread of this leader that ignores its interrupt, so that it delays no hand-over. */
     public void abandon(Thread thread) {
         tenure.abandon(thread);

@@ -21,6 +21,9 @@ final class ShardRunner {
 
     private static final Duration WHILE_LEADING = Duration.ofMillis(250);
 
+    /** After a pause in vain, the shard works for this multiple of its length before the next. */
+    private static final int WORK_PER_PAUSE = 10;
+
     private final Shards shards;
     private final ShardId id;
     private final Map<String, Function<ShardTenure, PartWorker>> factories;
@@ -31,6 +34,7 @@ final class ShardRunner {
     private volatile @Nullable Running running;
     private volatile boolean suspended;
     private volatile boolean left;
+    private volatile @Nullable Long nextPause;
     private boolean nearlyFull;
 
     private record Worker(PartWorker worker, Driver scans) {}
@@ -202,6 +206,28 @@ final class ShardRunner {
             shards.call(id, new ShardCommand.Withdraw(token), shards.options());
             toWithdraw.remove();
         }
+    }
+
+    /**
+     * Lets no user code begin if all that runs ends within the hand-over timeout, and then returns true; the caller
+     * must {@link #suspend}. Otherwise the work goes on undisturbed.
+     */
+    boolean quiesce() {
+        Running now = running;
+        if (now == null) {
+            return true;
+        }
+        Host host = shards.node().host();
+        Duration limit = shards.node().config().get(ServiceKeys.SHARD_HANDOVER_TIMEOUT);
+        RunningCode code = now.tenure().code();
+        Long notBefore = nextPause;
+        if (code.hasRunFor(limit)
+                || (notBefore != null && Waits.left(host, notBefore).isPositive())) {
+            return false;
+        }
+        boolean idle = code.closeWhenIdle(limit);
+        nextPause = idle ? null : Waits.deadline(host, limit.multipliedBy(WORK_PER_PAUSE));
+        return idle;
     }
 
     /** Lets running work finish, interrupts the rest, and begins nothing until {@link #resume}. */

@@ -17,6 +17,7 @@ final class ShardTenure {
     private final long term;
     private final long token;
     private final Runnable onEnd;
+    private final RunningCode code;
     private final Map<Object, Thread> threads = new LinkedHashMap<>();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -30,6 +31,7 @@ final class ShardTenure {
         this.term = term;
         this.token = token;
         this.onEnd = onEnd;
+        this.code = new RunningCode(shards.node().host());
     }
 
     Shards shards() {
@@ -38,6 +40,10 @@ final class ShardTenure {
 
     ShardId id() {
         return id;
+    }
+
+    RunningCode code() {
+        return code;
     }
 
     long term() {
@@ -94,6 +100,7 @@ final class ShardTenure {
 
     synchronized void abandon(Thread thread) {
         threads.values().remove(thread);
+        code.forget(thread);
         reportIfDrained();
     }
 

@@ -183,6 +183,7 @@ final class ActivityRun {
                     noted = writer.write(
                             new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
                 }
+                worker.leader().code().leave();
                 host.sleep(STALL.after(++stalls));
                 result = once(arguments);
             }
@@ -196,6 +197,7 @@ final class ActivityRun {
                         step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments()));
             }
         } finally {
+            worker.leader().code().leave();
             finished = true;
             wakeup.signal();
         }
@@ -213,6 +215,7 @@ final class ActivityRun {
                 worker.leader()::abandon));
         queuedAt = null;
         try {
+            worker.leader().code().enter();
             if (writer.journalFull()) {
                 return null;
             }
