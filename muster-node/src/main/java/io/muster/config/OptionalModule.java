@@ -23,7 +23,7 @@ enum OptionalModule {
             workflow.store-max-bytes workflow.max-activities=256 workflow.engine=muster temporal.target shards=12
             shard.max-bytes=32MiB shard.weight=1 shard.rebalance-delay=10s shard.rebalance-interval=1s
             shard.handover-timeout=2s placement.replicas=3 placement.zone-prefix=zone placement.grace=5m
-            placement.drain=false sql.create-tables=true
+            placement.drain=false sql.create-tables=true workflow.burst-activities=8
             """),
     CDI("io.muster.cdi.extension.model.CdiKeys", """
             checks.determinism=error services scheduling.adopt=false sql.data-source

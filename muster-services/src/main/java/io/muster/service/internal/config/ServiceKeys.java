@@ -137,6 +137,13 @@ public final class ServiceKeys implements ModuleKeys {
             .describe("Activities that run on this node at once. One that waits for a Muster service does not"
                     + " count.");
 
+    public static final ConfigKey<Integer> WORKFLOW_BURST_ACTIVITIES = KEYS.integer(
+                    "muster.workflow.burst-activities", 1, 100_000)
+            .byDefault("8")
+            .describe("Attempts of one activity that begin at once on this node, and long database"
+                    + " calls of all activities beyond which no more begin. Keep it below the size of"
+                    + " the connection pool.");
+
     public static final ConfigKey<String> WORKFLOW_ENGINE = KEYS.choice("muster.workflow.engine", "muster", "temporal")
             .byDefault("muster")
             .describe("Where new workflow executions start. Existing ones stay where they began.");

@@ -30,12 +30,14 @@ public final class ActivitySlots {
 
     private final Host host;
     private final int capacity;
+    private final BurstThrottle throttle;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
     private final Set<Slot> attended = new LinkedHashSet<>();
     private int used;
     private int abandoned;
 
-    ActivitySlots(Host host, int capacity) {
+    ActivitySlots(Host host, int capacity, BurstThrottle throttle) {
+        this.throttle = throttle;
         this.host = host;
         this.capacity = capacity;
     }
@@ -59,6 +61,7 @@ public final class ActivitySlots {
     /** The slot of one attempt. Only the attempt's thread calls its methods. */
     public final class Slot implements Blocking.Listener, AutoCloseable {
         private final Holder holder;
+        private final BurstThrottle.Permit permit;
         private final Thread thread = Thread.currentThread();
         /** Whether this counts in {@code used}. Guarded by the enclosing object. */
         private boolean held = true;
@@ -67,7 +70,8 @@ public final class ActivitySlots {
         /** The end of the grace, or null before the interrupt. Only the watchdog uses it. */
         private @Nullable Long abandonAt;
 
-        private Slot(Holder holder) {
+        private Slot(Holder holder, BurstThrottle.Permit permit) {
+            this.permit = permit;
             this.holder = holder;
         }
 
@@ -108,6 +112,7 @@ public final class ActivitySlots {
         @Override
         public void close() {
             Blocking.listen(null);
+            permit.release();
             synchronized (ActivitySlots.this) {
                 if (attended.remove(this)) {
                     giveBack();
@@ -134,8 +139,15 @@ public final class ActivitySlots {
 
     /** Waits for a slot for this thread. */
     public Slot acquire(Holder holder) throws InterruptedException {
-        var unused = take(false);
-        Slot slot = new Slot(holder);
+        BurstThrottle.Permit permit = throttle.acquire(holder.activity());
+        try {
+            var unused = take(false);
+        } catch (InterruptedException e) {
+            permit.release();
+            throw e;
+        }
+        permit.begin();
+        Slot slot = new Slot(holder, permit);
         synchronized (this) {
             attended.add(slot);
         }
@@ -167,6 +179,7 @@ public final class ActivitySlots {
             overdraw();
         }
         slot.giveBack();
+        slot.permit.release();
         return true;
     }
 
@@ -228,6 +241,10 @@ public final class ActivitySlots {
 
     /** Describes a wait for a slot, for {@code describe()}. */
     public synchronized String describeWait(String node) {
+        if (waiting.isEmpty() && throttle.waiting() > 0) {
+            return "its turn on node '" + node
+                    + "', which protects the connection pool (see muster.workflow.burst-activities)";
+        }
         int kept = abandoned - abandonedMax();
         return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")"
                 + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-0905" : "");
@@ -242,6 +259,6 @@ public final class ActivitySlots {
     }
 
     synchronized long waiting() {
-        return waiting.size();
+        return (long) waiting.size() + throttle.waiting();
     }
 }

@@ -4,10 +4,12 @@ import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.spi.Tracer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -38,15 +40,24 @@ public final class WorkflowMonitor {
         this.startedAt = node.host().clock().millis() + "." + node.host().nanoTime();
         this.log = new LogLimiter(node.host());
         int capacity = node.config().get(ServiceKeys.WORKFLOW_MAX_ACTIVITIES);
-        this.slots = new ActivitySlots(node.host(), capacity);
-        this.watchdog = new CodeWatchdog(node.host(), this::blocked);
         this.driver = new Driver(node.host(), "muster-workflow-watchdog");
+        // A simulation runs one task at a time, and its course must not depend on the states of real threads.
+        boolean realTime = node.host().clock().equals(InstantSource.system());
+        BurstThrottle throttle = realTime
+                ? new BurstThrottle(
+                        node.host(),
+                        node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES),
+                        DatabaseUse::of,
+                        driver::wake)
+                : BurstThrottle.unlimited(node.host());
+        this.slots = new ActivitySlots(node.host(), capacity, throttle);
+        this.watchdog = new CodeWatchdog(node.host(), this::blocked);
         node.telemetry().gauge("muster_activities_running", slots::used);
         node.telemetry().gauge("muster_activities_waiting", slots::waiting);
         node.telemetry().gauge("muster_activities_abandoned", slots::abandoned);
         driver.start(() -> {
             slots.abandonOverdue(this::abandoned);
-            return watchdog.look();
+            return Waits.min(watchdog.look(), throttle.sample());
         });
     }
 
