@@ -211,7 +211,7 @@ public final class ConfigKeys {
     /** The key {@code muster.idempotency.window}: how long the result for an idempotency key is kept, in log time. */
     public static final Key IDEMPOTENCY_WINDOW = RuntimeKeys.IDEMPOTENCY_WINDOW.definition();
 
-    /** The key {@code muster.idempotency.max}: maximum idempotency keys kept. */
+    /** The key {@code muster.idempotency.max}: if set, the number of keys beyond which the oldest are evicted. */
     public static final Key IDEMPOTENCY_MAX = RuntimeKeys.IDEMPOTENCY_MAX.definition();
 
     /** The key {@code muster.health.readiness}: the conditions under which a node reports that it is ready. */

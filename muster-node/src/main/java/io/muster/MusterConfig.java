@@ -429,7 +429,7 @@ public record MusterConfig(
      *
      * @param timeout the idle time after which a client session may expire
      * @param idempotencyWindow how long the result of an idempotency key is kept
-     * @param idempotencyMax the maximum number of keys kept; the oldest are evicted first
+     * @param idempotencyMax the maximum number of keys in a group; the oldest are evicted only if the key is set
      * @param http how REST requests and responses carry the client session
      */
     public record Sessions(Duration timeout, Duration idempotencyWindow, int idempotencyMax, SessionText http) {}

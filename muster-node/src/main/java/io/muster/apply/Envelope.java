@@ -82,6 +82,9 @@ public final class Envelope {
      * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
+        /** The {@code max} of a key that must not displace another. The leader refuses it if there is no room. */
+        public static final int NO_EVICTION = Integer.MAX_VALUE;
+
         /** Checks that the idempotency key's retention time and the maximum number of retained keys are positive. */
         public Key {
             if (windowMillis < 1 || max < 1) {
@@ -282,6 +285,16 @@ public final class Envelope {
      */
     public static List<byte[]> commands(byte[] envelope) {
         return decodeCommand(Payload.wrap(envelope)).commands();
+    }
+
+    /** Returns the idempotency key in the payload of a COMMAND log entry, or null if it has none or is malformed. */
+    public static @Nullable Key keyOf(Payload envelope) {
+        ByteBuffer in = envelope.asBuffer();
+        try {
+            return in.limit() < COMMAND || (in.get(FLAGS) & WITH_KEY) == 0 ? null : key(in.position(COMMAND));
+        } catch (MalformedEnvelopeException e) {
+            return null;
+        }
     }
 
     static Command decodeCommand(Payload payload) {

@@ -4,71 +4,69 @@ import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table of idempotency keys, with the command hash and result of each. Unlike a session, a key is recognized from
  * any client on any node, for a window of log time.
  *
- * <p>The window starts at the first application. An expired key is treated as unused.
+ * <p>The window starts at the first application. An expired key is treated as unused. Only the applier changes the
+ * table. Any thread may call the public methods.
  */
-final class IdempotencyKeys {
-    /**
-     * The estimated memory overhead of one stored idempotency key, in bytes. It excludes the key's text, the command's
-     * hash and the command's result.
-     */
+public final class IdempotencyKeys {
+    /** The part of a key's weight that does not depend on its text and result. */
     private static final int OVERHEAD = 160;
 
-    /** An idempotency key with its expiry time, and the hash and result of the command that first used the key. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record KeyEntry(String key, byte[] hash, long expiresAt, Stored stored) {
-        long bytes() {
-            return OVERHEAD + 2L * key.length() + stored.bytes();
+    private static final byte[] NO_RESULT = new byte[0];
+
+    private final long weightMax;
+    private KeyPages rows = new KeyPages();
+    private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0);
+    private long weight;
+    private long evicted;
+
+    /**
+     * The size of a table.
+     *
+     * @param keys the number of keys
+     * @param bytes the heap that they take
+     * @param weight what counts against {@link ApplyLimits#keyBytes()}; its formula is part of the data format
+     * @param firstExpiry the log time at which the oldest key expires
+     * @param evicted how many keys were dropped within their window since the table was created or loaded
+     */
+    public record Usage(int keys, long bytes, long weight, long firstExpiry, long evicted) {}
+
+    IdempotencyKeys(ApplyLimits limits) {
+        this.weightMax = limits.keyBytes();
+    }
+
+    /** Returns the size of this table, without waiting. */
+    public Usage usage() {
+        return usage;
+    }
+
+    /** Estimates the heap of the keys that have not expired at a time. An idle group keeps the others. */
+    public long bytesAt(long now) {
+        Usage known = usage;
+        if (known.firstExpiry > now) {
+            return known.bytes;
+        }
+        synchronized (this) {
+            return rows.bytes() - rows.expiredBytes(now);
         }
     }
 
-    /**
-     * The result of looking up an idempotency key: unused, used with the same command, or used with a different one.
-     */
-    sealed interface Known {
-        /** The lookup result for an idempotency key that was never used or has expired. */
-        record Unused() implements Known {}
-
-        /**
-         * The lookup result for an idempotency key that was already used with the same command. It holds that command's
-         * stored result.
-         */
-        record Same(Stored stored) implements Known {}
-
-        /** The lookup result for an idempotency key that was already used with a different command. */
-        record Other() implements Known {}
+    /** Returns whether a key is stored. */
+    public synchronized boolean contains(String key) {
+        return rows.find(key) != null;
     }
 
-    private final long bytesMax;
-    private final Map<String, KeyEntry> keys = new HashMap<>();
-    /**
-     * The idempotency keys, ordered by the log index of the command that first used each. They are evicted in this
-     * order.
-     */
-    private final Results<KeyEntry> order = new Results<>();
-
-    private long bytes;
-
-    IdempotencyKeys(ApplyLimits limits) {
-        this.bytesMax = limits.keyBytes();
-    }
-
-    int size() {
-        return keys.size();
-    }
-
-    long bytes() {
-        return bytes;
+    private static long weight(KeyPages.Row row) {
+        return OVERHEAD + 2L * row.key().length() + row.stored().bytes();
     }
 
     /**
@@ -83,86 +81,115 @@ final class IdempotencyKeys {
         }
     }
 
-    Known find(String key, byte[] hash, long now) {
-        KeyEntry entry = keys.get(key);
-        if (entry == null || entry.expiresAt <= now) {
-            return new Known.Unused();
+    /** Returns the answer to the command at an index whose key is in use, or null if the key is unused. */
+    synchronized @Nullable Stored answer(String key, byte[] hash, long index, long now) {
+        KeyPages.Row row = rows.find(key);
+        if (row == null || row.expiresAt() <= now) {
+            return null;
         }
-        return Arrays.equals(entry.hash, hash) ? new Known.Same(entry.stored) : new Known.Other();
+        return Arrays.equals(row.hash(), hash) ? row.stored() : new Stored(Applied.Kind.KEY_CONFLICT, index, NO_RESULT);
     }
 
-    void keep(Envelope.Key key, byte[] hash, Stored stored, long now) {
-        KeyEntry before = keys.remove(key.value());
-        if (before != null) {
-            order.remove(before.stored.index());
-            bytes -= before.bytes();
-        }
+    synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now) {
+        remove(key.value());
         long expiresAt = now > Long.MAX_VALUE - key.windowMillis() ? Long.MAX_VALUE : now + key.windowMillis();
-        add(new KeyEntry(key.value(), hash, expiresAt, stored));
-        while (keys.size() > key.max() || (bytes > bytesMax && keys.size() > 1)) {
-            removeOldest();
+        add(new KeyPages.Row(key.value(), hash, expiresAt, stored));
+        while (rows.size() > key.max() || (weight > weightMax && rows.size() > 1)) {
+            KeyPages.Row oldest = Objects.requireNonNull(rows.first());
+            evicted += oldest.expiresAt() > now ? 1 : 0;
+            remove(oldest.key());
         }
+        publish();
     }
 
-    private void add(KeyEntry entry) {
-        keys.put(entry.key, entry);
-        order.put(entry.stored.index(), entry);
-        bytes += entry.bytes();
+    private void add(KeyPages.Row row) {
+        rows.add(row);
+        weight += weight(row);
+    }
+
+    private void remove(String key) {
+        KeyPages.Row row = rows.remove(key);
+        weight -= row == null ? 0 : weight(row);
+    }
+
+    private void publish() {
+        KeyPages.Row oldest = rows.first();
+        usage = new Usage(
+                rows.size(), rows.bytes(), weight, oldest == null ? Long.MAX_VALUE : oldest.expiresAt(), evicted);
+    }
+
+    /** Removes the keys that a command has released, and returns its other notices. */
+    List<Object> release(List<Object> notices) {
+        for (int i = 0; i < notices.size(); i++) {
+            if (notices.get(i) instanceof ReleasedKeys released) {
+                removeAll(released.keys());
+                return notices.stream()
+                        .filter(each -> !(each instanceof ReleasedKeys))
+                        .toList();
+            }
+        }
+        return notices;
+    }
+
+    private synchronized void removeAll(List<String> keys) {
+        keys.forEach(this::remove);
+        publish();
     }
 
     /** Postpones the expiry of every key by the given time. */
-    void extend(long millis) {
-        List<KeyEntry> all = new ArrayList<>();
-        for (KeyEntry oldest = order.first(); oldest != null; oldest = order.first()) {
-            all.add(oldest);
-            removeOldest();
+    synchronized void extend(long millis) {
+        List<byte[]> pages = rows.pages();
+        rows = new KeyPages();
+        for (byte[] page : pages) {
+            for (Unpacker in = new Unpacker(page); !in.isAtEnd(); ) {
+                KeyPages.Row row = KeyPages.Row.read(in);
+                long expiresAt = row.expiresAt() + Math.min(millis, Long.MAX_VALUE - row.expiresAt());
+                rows.add(new KeyPages.Row(row.key(), row.hash(), expiresAt, row.stored()));
+            }
         }
-        for (KeyEntry entry : all) {
-            long expiresAt = entry.expiresAt + Math.min(millis, Long.MAX_VALUE - entry.expiresAt);
-            add(new KeyEntry(entry.key, entry.hash, expiresAt, entry.stored));
-        }
+        publish();
     }
 
     /** Removes expired keys, oldest first, and stops at the first key that has not expired. */
     void sweep(long now) {
-        KeyEntry oldest = order.first();
-        while (oldest != null && oldest.expiresAt <= now) {
-            removeOldest();
-            oldest = order.first();
+        if (usage.firstExpiry > now) {
+            return;
         }
-    }
-
-    private void removeOldest() {
-        KeyEntry oldest = order.removeFirst();
-        keys.remove(oldest.key);
-        bytes -= oldest.bytes();
+        synchronized (this) {
+            for (KeyPages.Row oldest = rows.first();
+                    oldest != null && oldest.expiresAt() <= now;
+                    oldest = rows.first()) {
+                remove(oldest.key());
+            }
+            publish();
+        }
     }
 
     /**
      * Copies the table of idempotency keys and returns a function that serializes the copy into a snapshot. The
      * function may run on another thread while the table changes.
      */
-    Consumer<Packer> freeze() {
-        Results<KeyEntry> now = order.copy();
+    synchronized Consumer<Packer> freeze() {
+        int count = rows.size();
+        List<byte[]> pages = rows.pages();
         return out -> {
-            out.integer(now.size());
-            now.forEach((index, entry) -> {
-                out.string(entry.key);
-                out.binary(entry.hash);
-                out.integer(entry.expiresAt);
-                entry.stored.write(out);
-            });
+            out.integer(count);
+            pages.forEach(out::raw);
         };
     }
 
     /** Restores this table, which must be empty, from a snapshot. */
-    void read(Unpacker in) {
+    synchronized void read(Unpacker in) {
         long count = in.integer();
+        long previous = Long.MIN_VALUE;
         for (long i = 0; i < count; i++) {
-            add(new KeyEntry(in.string(), in.binary(), in.integer(), Stored.read(in)));
-            if (keys.size() <= i || order.size() <= i) {
+            KeyPages.Row row = KeyPages.Row.read(in);
+            if (row.stored().index() <= previous || rows.find(row.key()) != null) {
                 throw new IllegalStateException("an idempotency key occurs twice");
             }
+            previous = row.stored().index();
+            add(row);
         }
+        publish();
     }
 }

@@ -54,7 +54,7 @@ public final class ReplicatedState {
     private LongFunction<@Nullable VoidDecision> decisions = index -> null;
     private final CommandRunner runner;
     Sessions sessions;
-    IdempotencyKeys keys;
+    volatile IdempotencyKeys keys;
 
     private long applied;
     private long logMillis;
@@ -351,7 +351,7 @@ public final class ReplicatedState {
         byte[] hash = key == null
                 ? NO_HASH
                 : IdempotencyKeys.hash(command.bulk() ? command.bytes() : handler.identity(command.bytes()));
-        Stored byKey = key == null ? null : keyAnswer(entry, key, hash);
+        Stored byKey = key == null ? null : keys.answer(key.value(), hash, entry.index(), logMillis);
         if (byKey != null) {
             sessions.keep(session, sequence, byKey);
             return duplicate(entry, byKey);
@@ -385,19 +385,11 @@ public final class ReplicatedState {
         return Applied.duplicate(entry.index(), entry.term(), kept);
     }
 
-    private @Nullable Stored keyAnswer(Entry entry, Envelope.Key key, byte[] hash) {
-        return switch (keys.find(key.value(), hash, logMillis)) {
-            case IdempotencyKeys.Known.Unused() -> null;
-            case IdempotencyKeys.Known.Same(Stored same) -> same;
-            case IdempotencyKeys.Known.Other() -> new Stored(Applied.Kind.KEY_CONFLICT, entry.index(), NO_RESULT);
-        };
-    }
-
     private Stored run(Entry entry, Envelope.Command command) {
         EntryContext context = new EntryContext(entry.index(), entry.term(), name, groupSeed, logMillis, command.id());
         try {
             byte[] result = runner.run(command, context);
-            notices = context.notices();
+            notices = keys.release(context.notices());
             return new Stored(Applied.Kind.RESULT, entry.index(), result);
         } catch (CommandRejectedException e) {
             // The message is not stored, because it may differ between builds.
@@ -451,6 +443,11 @@ public final class ReplicatedState {
     /** Returns the highest leader timestamp of all applied entries, or the epoch if there is none. */
     public Instant logTime() {
         return Instant.ofEpochMilli(logMillis);
+    }
+
+    /** Returns the table of idempotency keys. Any thread may call this method. */
+    public IdempotencyKeys keys() {
+        return keys;
     }
 
     /** Returns the number of open client sessions. */

@@ -358,6 +358,12 @@ public final class ConfigReader {
                 }
             }
         }
+        // Setting this key to its default has a meaning, which its component cannot show.
+        if (values.explicit(RuntimeKeys.IDEMPOTENCY_MAX) != null
+                && canonical(RuntimeKeys.IDEMPOTENCY_MAX)
+                        .equals(ConfigText.canonicalDefault(RuntimeKeys.IDEMPOTENCY_MAX.definition(), preset))) {
+            beans.put(RuntimeKeys.IDEMPOTENCY_MAX.name(), canonical(RuntimeKeys.IDEMPOTENCY_MAX));
+        }
         return beans;
     }
 

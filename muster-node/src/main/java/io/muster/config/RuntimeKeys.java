@@ -8,6 +8,7 @@ import java.time.Duration;
 /** The configuration keys for limits, calls, sessions, health and tracing. */
 public final class RuntimeKeys {
     static final KeyDeclarations KEYS = new KeyDeclarations();
+    private static final int IDEMPOTENCY_MAX_DEFAULT = 1_000_000;
 
     public static final ConfigKey<Integer> COMMAND_SIZE = KEYS.size("muster.limits.command-size", "1KiB", "16383KiB")
             .component(config -> config.limits().commandSize())
@@ -90,8 +91,14 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Integer> IDEMPOTENCY_MAX = KEYS.integer("muster.idempotency.max", 1, 10_000_000)
             .component(config -> config.sessions().idempotencyMax())
-            .byDefault("1000000")
-            .describe("Maximum idempotency keys kept; the oldest are evicted first.");
+            .byDefault(String.valueOf(IDEMPOTENCY_MAX_DEFAULT))
+            .describe("Maximum idempotency keys in a group. If it is set, the oldest are evicted first. If not, a"
+                    + " full group refuses new keys.");
+
+    public static final ConfigKey<Long> IDEMPOTENCY_MAX_BYTES = KEYS.size(
+                    "muster.idempotency.max-bytes", "1KiB", "1TiB")
+            .computedDefault("a quarter of the heap")
+            .describe("Heap for the idempotency keys of all groups of a node. Beyond it, new keys are refused.");
 
     public static final ConfigKey<MusterConfig.Readiness> HEALTH_READINESS = KEYS.choice(
                     "muster.health.readiness", "member", "quorum", "caught-up")
@@ -133,4 +140,10 @@ public final class RuntimeKeys {
                     + " value on all nodes.");
 
     private RuntimeKeys() {}
+
+    /** Returns whether the application has set {@code muster.idempotency.max}, and so accepts the eviction of keys. */
+    public static boolean evictsKeys(MusterConfig config) {
+        return config.sessions().idempotencyMax() != IDEMPOTENCY_MAX_DEFAULT
+                || config.beans().containsKey(IDEMPOTENCY_MAX.name());
+    }
 }

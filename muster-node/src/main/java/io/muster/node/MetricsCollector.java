@@ -1,13 +1,16 @@
 package io.muster.node;
 
 import io.muster.Administration.ReleaseStatus;
+import io.muster.apply.IdempotencyKeys;
 import io.muster.log.LogStats;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.env.KeyBudget;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.NodeContext;
+import io.muster.node.write.KeyAdmission;
 import io.muster.raft.Status;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
@@ -30,6 +33,14 @@ final class MetricsCollector {
         this.parts = parts;
         this.gauges = gauges(transport, context.failureDetector());
         gauges.putAll(network.gauges());
+        KeyBudget keys = parts.counters().keyBudget();
+        keys.cover(() -> parts.groups().values().stream()
+                .map(group -> group.state().keys())
+                .toList());
+        gauges.put("muster_idempotency_budget_bytes", keys::maxBytes);
+        gauges.put(
+                "muster_idempotency_used_bytes",
+                () -> keys.bytesAt(parts.environment().clock().millis()));
         ClockGuard clock = context.peerAdmission().clockGuard();
         gauges.put("muster_clock_skew_milliseconds", clock::skewMillis);
         gauges.put("muster_clock_limited_total", clock::limitedEntries);
@@ -97,6 +108,11 @@ final class MetricsCollector {
         }
         DiscardedValues discarded = detector == null ? null : detector.discarded();
         values.put("muster_values_discarded" + label, discarded == null || discarded.warning() == null ? 0L : 1L);
+        IdempotencyKeys.Usage keys = localGroup.state().keys().usage();
+        values.put("muster_idempotency_keys" + label, (long) keys.keys());
+        values.put("muster_idempotency_bytes" + label, keys.bytes());
+        values.put("muster_idempotency_fill_ppm" + label, keys.weight() * 1_000_000 / KeyAdmission.WEIGHT_MAX);
+        values.put("muster_idempotency_evicted_total" + label, keys.evicted());
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(
                 "muster_commands_deduplicated_total" + label, localGroup.state().duplicates());

@@ -49,7 +49,7 @@ class IdempotencyKeysTest {
         journal.write(8, 1, 0, key("pay-9"), "pay 6");
         journal.now += 25 * 60 * MINUTE;
         journal.write(7, 2, "time goes on");
-        assertEquals(0, journal.state.keys.size());
+        assertEquals(0, journal.state.keys.usage().keys());
         assertEquals(
                 Applied.Kind.KEY_CONFLICT,
                 journal.write(8, 1, 0, key("pay-9"), "pay 6").kind());
@@ -78,7 +78,7 @@ class IdempotencyKeysTest {
         journal.now += 1;
         assertEquals(
                 Applied.Kind.RESULT, journal.write(7, 3, 0, key("pay-9"), "pay").kind());
-        assertEquals(1, journal.state.keys.size());
+        assertEquals(1, journal.state.keys.usage().keys());
         assertEquals(
                 Applied.Kind.DUPLICATE,
                 journal.write(7, 4, 0, key("pay-9"), "pay").kind());
@@ -100,7 +100,7 @@ class IdempotencyKeysTest {
         for (int i = 1; i <= 5; i++) {
             journal.write(7, i, 0, new Envelope.Key("k" + i, 1000 * MINUTE, 3), "c" + i);
         }
-        assertEquals(3, journal.state.keys.size());
+        assertEquals(3, journal.state.keys.usage().keys());
         assertEquals(
                 Applied.Kind.RESULT,
                 journal.write(8, 1, 0, new Envelope.Key("k2", 1000 * MINUTE, 3), "c2")
@@ -118,7 +118,9 @@ class IdempotencyKeysTest {
         for (int i = 1; i <= 50; i++) {
             small.write(7, i, i, key("k" + i), "x".repeat(100));
         }
-        assertTrue(small.state.keys.size() >= 1 && small.state.keys.size() <= 6, small.state.keys.size() + " keys");
+        assertTrue(
+                small.state.keys.usage().keys() >= 1 && small.state.keys.usage().keys() <= 6,
+                small.state.keys.usage().keys() + " keys");
     }
 
     @Test

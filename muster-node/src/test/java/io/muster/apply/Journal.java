@@ -106,6 +106,6 @@ final class Journal implements CommandHandler {
 
     /** Returns the estimated size of a state's session and idempotency key tables. */
     static long tableBytes(ReplicatedState state) {
-        return state.sessions.bytes() + state.keys.bytes();
+        return state.sessions.bytes() + state.keys.usage().weight();
     }
 }

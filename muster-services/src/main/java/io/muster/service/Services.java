@@ -126,6 +126,7 @@ public final class Services implements AutoCloseable {
                                 () -> module(Service.WORKFLOWS, WorkflowModule.class),
                                 () -> module(Service.ENTITIES, EntityModule.class),
                                 () -> module(Service.TOPICS, TopicModule.class)),
+                        this::shardModule,
                         this::singletons,
                         contexts,
                         stalls);

@@ -16,6 +16,7 @@ import io.muster.WriteOptions;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
+import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
@@ -261,7 +262,9 @@ public final class GroupHandle implements Group {
                         : new Envelope.Key(
                                 key,
                                 config.sessions().idempotencyWindow().toMillis(),
-                                config.sessions().idempotencyMax()),
+                                RuntimeKeys.evictsKeys(config)
+                                        ? config.sessions().idempotencyMax()
+                                        : Envelope.Key.NO_EVICTION),
                 command);
         return new WriteCall(
                 id,

@@ -37,21 +37,35 @@ public final class NodeMetrics {
     private volatile StorageObserver observer = StorageObserver.NONE;
 
     private final NodeTelemetry telemetry;
+    private final KeyBudget keyBudget;
 
     /** Creates metrics with the tracing of writes disabled. */
     public NodeMetrics() {
-        this(new NodeTelemetry("", 0));
+        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0));
     }
 
     public NodeMetrics(MusterConfig config) {
-        this(new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)));
+        this(new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)), keyBudget(config));
     }
 
-    private NodeMetrics(NodeTelemetry telemetry) {
+    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget) {
+        this.keyBudget = keyBudget;
         this.telemetry = telemetry;
         for (Consistency level : Consistency.values()) {
             reads.put(level, new LongAdder());
         }
+    }
+
+    private static KeyBudget keyBudget(MusterConfig config) {
+        long heap = Runtime.getRuntime().maxMemory();
+        return config.number(RuntimeKeys.IDEMPOTENCY_MAX_BYTES.definition())
+                .map(set -> new KeyBudget(set, 0))
+                .orElseGet(() -> new KeyBudget(heap / 4, heap / 4 * 3));
+    }
+
+    /** Returns the count of the heap that idempotency keys take. */
+    public KeyBudget keyBudget() {
+        return keyBudget;
     }
 
     public NodeTelemetry telemetry() {

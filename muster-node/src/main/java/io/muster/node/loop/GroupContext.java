@@ -10,6 +10,7 @@ import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.KeyAdmission;
 import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SessionOpener;
 import io.muster.raft.Membership;
@@ -42,7 +43,8 @@ public record GroupContext(
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
      */
-    CommandCompatibility compatibility(Supplier<Membership> members, @Nullable MemberSchemas schemas) {
+    CommandCompatibility compatibility(
+            Supplier<Membership> members, LongSupplier term, @Nullable MemberSchemas schemas) {
         ApplyGate applyGate = state.gate();
         return new CommandCompatibility(
                 node,
@@ -50,7 +52,13 @@ public record GroupContext(
                 new BulkCompatibility(node, members, state::hasAppliedBulk),
                 state instanceof WriteGate gate ? gate : WriteGate.OPEN,
                 schemas,
-                applyGate == null ? null : applyGate.repeats());
+                applyGate == null ? null : applyGate.repeats(),
+                new KeyAdmission(
+                        state::keys,
+                        node.metrics().keyBudget(),
+                        KeyAdmission.WEIGHT_MAX,
+                        () -> environment.clock().millis(),
+                        () -> state.term() >= term.getAsLong()));
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

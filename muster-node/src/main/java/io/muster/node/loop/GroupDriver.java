@@ -86,8 +86,8 @@ public final class GroupDriver {
         this.groupContext = groupContext;
         this.outlets = outlets;
         this.handoff = new ApplyHandoff(groupContext, outlets);
-        this.stateTraffic = new StateTraffic(
-                groupContext, outlets, () -> snapshot().status().membership());
+        this.stateTraffic =
+                new StateTraffic(groupContext, outlets, () -> snapshot().status());
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);

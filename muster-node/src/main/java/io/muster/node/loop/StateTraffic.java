@@ -11,6 +11,7 @@ import io.muster.node.write.MemberSchemas;
 import io.muster.raft.Effect;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
+import io.muster.raft.Status;
 import io.muster.release.ApplicationBuild;
 import io.muster.wire.Call;
 import java.util.function.Supplier;
@@ -21,21 +22,26 @@ import org.jspecify.annotations.Nullable;
 final class StateTraffic {
     private final GroupContext group;
     private final GroupOutlets outlets;
-    private final Supplier<Membership> members;
+    private final Supplier<Status> status;
     private final @Nullable MemberSchemas schemas;
 
-    StateTraffic(GroupContext group, GroupOutlets outlets, Supplier<Membership> members) {
+    StateTraffic(GroupContext group, GroupOutlets outlets, Supplier<Status> status) {
         this.group = group;
         this.outlets = outlets;
-        this.members = members;
+        this.status = status;
         ApplicationBuild build =
                 group.state().isCompared() ? ApplicationBuild.of(group.state().handler()) : null;
-        this.schemas = build == null ? null : new MemberSchemas(group.id(), group.node(), members, build.commands());
+        this.schemas =
+                build == null ? null : new MemberSchemas(group.id(), group.node(), this::members, build.commands());
     }
 
     /** Creates the check of writes against the builds of the members. */
     CommandCompatibility compatibility() {
-        return group.compatibility(members, schemas);
+        return group.compatibility(this::members, () -> status.get().term(), schemas);
+    }
+
+    private Membership members() {
+        return status.get().membership();
     }
 
     /** Handles a reply that carries a peer's schema or hashes. Returns false if it is the answer to a call instead. */
@@ -57,7 +63,7 @@ final class StateTraffic {
     private void markCurrent(long peer) {
         DivergenceDetector detector = group.state().detector();
         if (detector != null) {
-            detector.currentMembers().add(peer, members.get());
+            detector.currentMembers().add(peer, members());
         }
     }
 

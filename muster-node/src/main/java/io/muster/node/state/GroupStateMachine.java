@@ -5,6 +5,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
+import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.WriteFailedException;
 import io.muster.node.call.LockedSection;
@@ -47,7 +48,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     // The messages that the commands of the current batch have published for subscribers. Applier thread only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
     // The application's state with the client sessions. Restoring a snapshot replaces it.
-    private ReplicatedState state;
+    private volatile ReplicatedState state;
     // The id of the last applied entry. Applier only.
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
@@ -415,6 +416,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     public long duplicates() {
         return duplicates;
+    }
+
+    public IdempotencyKeys keys() {
+        return state.keys();
     }
 
     public int sessions() {

@@ -34,9 +34,10 @@ public final class CommandCompatibility {
     private final WriteGate gate;
     private final @Nullable MemberSchemas schemas;
     private final @Nullable RepeatedWrites repeats;
+    private final @Nullable KeyAdmission keys;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
-        this(node, handler, bulk, WriteGate.OPEN, null, null);
+        this(node, handler, bulk, WriteGate.OPEN, null, null, null);
     }
 
     public CommandCompatibility(
@@ -45,7 +46,9 @@ public final class CommandCompatibility {
             BulkCompatibility bulk,
             WriteGate gate,
             @Nullable MemberSchemas schemas,
-            @Nullable RepeatedWrites repeats) {
+            @Nullable RepeatedWrites repeats,
+            @Nullable KeyAdmission keys) {
+        this.keys = keys;
         this.repeats = repeats;
         this.schemas = schemas;
         this.gate = gate;
@@ -63,6 +66,10 @@ public final class CommandCompatibility {
         MusterException repeated = repeats == null ? null : repeats.refusal(id, envelope);
         if (repeated != null) {
             return repeated;
+        }
+        MusterException full = keys == null ? null : keys.refusal(id, envelope);
+        if (full != null) {
+            return full;
         }
         MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();

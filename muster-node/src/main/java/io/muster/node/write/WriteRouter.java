@@ -252,6 +252,7 @@ public final class WriteRouter {
             return;
         }
         if (CommandCompatibility.isVersionRefusal(refusal)
+                || KeyAdmission.isRefusal(refusal)
                 || refusal instanceof CommandRejectedException
                 || refusal instanceof VoidedWriteException
                 || (refusal instanceof OverloadedException && failsFast(call))) {

@@ -12,6 +12,7 @@ import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.outbox.Outbox;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.SingletonContext;
+import io.muster.service.sharding.internal.ShardModule;
 import io.muster.spi.CommandHandler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public final class OutboxModule implements ServiceModule {
 
     private final Database database;
     private final Clients clients;
+    private final Supplier<ShardModule> shards;
     private final Supplier<ClusterSingletons> singletons;
     private final CallContexts contexts;
     private final Stalls stalls;
@@ -46,18 +48,21 @@ public final class OutboxModule implements ServiceModule {
             Relay relay,
             Workers workers,
             Driver monitor,
+            Driver releaser,
             OutboxClient client) {}
 
     /** Creates the module; the locks must start before it. */
     public OutboxModule(
             Database database,
             Clients clients,
+            Supplier<ShardModule> shards,
             Supplier<ClusterSingletons> singletons,
             CallContexts contexts,
             Stalls stalls) {
         this.contexts = contexts;
         this.database = database;
         this.clients = clients;
+        this.shards = shards;
         this.singletons = singletons;
         this.stalls = stalls;
     }
@@ -73,7 +78,10 @@ public final class OutboxModule implements ServiceModule {
         Connections connections = new Connections(database, host);
         String cluster = node.config().node().clusterName();
         OutboxTable table = new OutboxTable(connections, cluster, host);
-        Relay relay = new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table));
+        KeyReleases releases = new KeyReleases(node, clients, shards);
+        Driver releaser = new Driver(host, "muster-outbox-keys");
+        Relay relay =
+                new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table), releases);
         Workers workers =
                 new Workers(host, batch -> relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
@@ -87,6 +95,7 @@ public final class OutboxModule implements ServiceModule {
                 relay,
                 workers,
                 monitor,
+                releaser,
                 new OutboxClient(clients, database, connections, table, workers, starts));
         node.telemetry().gauge("muster_outbox_rows", () -> survey.rows());
         node.telemetry().gauge("muster_outbox_dead_letters", () -> survey.dead());
@@ -97,6 +106,7 @@ public final class OutboxModule implements ServiceModule {
         nextSurvey = host.nanoTime();
         workers.start();
         monitor.start(this::monitor);
+        releaser.start(releases::flush);
     }
 
     private Running running() {
@@ -168,6 +178,7 @@ public final class OutboxModule implements ServiceModule {
         running().monitor().stop();
         running().workers().drain(grace);
         running().relay().stop();
+        running().releaser().stop();
     }
 
     @Override

@@ -204,6 +204,16 @@ final class OutboxTable {
         return connections.update("delete from muster_outbox" + ROW, cluster, id.batch(), id.position());
     }
 
+    /** Deletes a row if only one attempt is in doubt, which is the caller's. No other can begin after the deletion. */
+    boolean deleteAfterOnlyAttempt(Row row) {
+        return connections.update(
+                "delete from muster_outbox" + LIVE_ROW + " and doubts = 1",
+                cluster,
+                row.id().batch(),
+                row.id().position(),
+                row.keyNumber());
+    }
+
     boolean deleteDead(RowId id) {
         return connections.update(
                 "delete from muster_outbox" + ROW + " and due is null", cluster, id.batch(), id.position());

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +32,7 @@ final class Relay {
     private final OutboxTable table;
     private final TargetOrder order;
     private final Sender sender;
+    private final KeyReleases releases;
     private final Host host;
     private final Duration doubtMax;
     private final LongAdder relayed;
@@ -41,7 +43,8 @@ final class Relay {
 
     private volatile boolean stopped;
 
-    Relay(MusterNode node, OutboxTable table, TargetOrder order, Sender sender) {
+    Relay(MusterNode node, OutboxTable table, TargetOrder order, Sender sender, KeyReleases releases) {
+        this.releases = releases;
         this.order = order;
         this.table = table;
         this.sender = sender;
@@ -113,7 +116,7 @@ final class Relay {
         }
         Sender.Result result = sender.send(row);
         if (result.verdict() == Sender.Verdict.DONE) {
-            return delete(row.id());
+            return delete(row.id(), () -> deleteAndRelease(row) || table.delete(row.id()));
         } else if (result.verdict() == Sender.Verdict.REFUSED) {
             bury(row, result.reason());
         } else {
@@ -122,10 +125,23 @@ final class Relay {
         return false;
     }
 
+    /** Another attempt may still reach the cluster. The key is then needed, and stays for its window. */
+    private boolean deleteAndRelease(Row row) {
+        boolean alone = table.deleteAfterOnlyAttempt(row);
+        if (alone) {
+            releases.add(row);
+        }
+        return alone;
+    }
+
     private boolean delete(RowId id) {
+        return delete(id, () -> table.delete(id));
+    }
+
+    private boolean delete(RowId id, BooleanSupplier deletion) {
         boolean deleted;
         try {
-            deleted = table.delete(id);
+            deleted = deletion.getAsBoolean();
         } catch (ServiceException e) {
             undeleted.add(id);
             throw e;

@@ -52,6 +52,10 @@ sealed interface ShardCommand {
     @Added(level = 2)
     record SetKeyWindow(long millis) implements ShardCommand {}
 
+    /** Removes idempotency keys that no caller can send again. */
+    @Added(level = 4)
+    record ReleaseKeys(List<String> keys) implements ShardCommand {}
+
     /** Removes the letters that a target has received. */
     record Relayed(ShardId target, long last) implements ShardCommand {}
 

@@ -108,6 +108,19 @@ public final class ShardModule implements ServiceModule {
         return started().sharding();
     }
 
+    /** Returns the shard of a key. */
+    public ShardId locate(String shardGroup, String type, String key) {
+        return layout.locate(shardGroup, type, key);
+    }
+
+    /** Begins to remove idempotency keys that no caller can send again. If that fails, they stay for their window. */
+    public void releaseKeys(ShardId shard, List<String> keys) {
+        Shards shards = started().shards();
+        if (shards.level(shard, 4) >= 4) {
+            var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
+        }
+    }
+
     /** Returns a caller's access to a part on the started node. */
     public <P extends PartLogic<C, R>, C, R> PartClient<P, C, R> client(ShardPart<P, C, R> part) {
         return new PartClient<>(started().shards(), part);

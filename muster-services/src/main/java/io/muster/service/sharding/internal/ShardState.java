@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
+import io.muster.apply.ReleasedKeys;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
@@ -85,6 +86,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             case ShardCommand.Run run when run.context() != null -> 2;
             case ShardCommand.RelayPiece piece -> 2;
             case ShardCommand.SetKeyWindow window -> 2;
+            case ShardCommand.ReleaseKeys release -> 4;
             case ShardCommand.Relay relay when relay.afterGap() -> 2;
             default -> 1;
         };
@@ -123,6 +125,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.RelayPiece piece ->
                         outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
                     case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
+                    case ShardCommand.ReleaseKeys release ->
+                        done(() -> entry.publish(new ReleasedKeys(release.keys())));
                     case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
                     case ShardCommand.Hold hold -> done(() -> outbox.hold(hold.id(), now, hold.millis()));
                     case ShardCommand.Release release ->

@@ -1,0 +1,105 @@
+package io.muster.node.write;
+
+import io.muster.CommandId;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.OverloadedException;
+import io.muster.apply.ApplyLimits;
+import io.muster.apply.Envelope;
+import io.muster.apply.IdempotencyKeys;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.KeyBudget;
+import io.muster.raft.Payload;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a write with a new idempotency key out of the log while there is no room for the key. A stored key always
+ * passes. The leader checks this, because a caller's node may lag or hold no replica.
+ */
+@ConfinedTo("loop")
+public final class KeyAdmission {
+    /** The weight at which a group is full. Apply evicts a little above it, which leaves room for pending writes. */
+    public static final long WEIGHT_MAX = ApplyLimits.DEFAULT.keyBytes() - (2 << 20);
+
+    private static final String TABLE = "the table of idempotency keys";
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final int RECENT_MAX = 1024;
+
+    private final Supplier<IdempotencyKeys> table;
+    private final KeyBudget budget;
+    private final long weightMax;
+    private final LongSupplier clock;
+    private final BooleanSupplier caughtUp;
+    /** The hashes of the latest keys that have passed. A follower may have answered them before this node applies. */
+    private int[] recent = new int[0];
+
+    private int passed;
+
+    /**
+     * Creates the check of one group.
+     *
+     * @param clock returns the time with which the leader stamps entries
+     * @param caughtUp returns whether the table has all keys of earlier terms
+     */
+    public KeyAdmission(
+            Supplier<IdempotencyKeys> table,
+            KeyBudget budget,
+            long weightMax,
+            LongSupplier clock,
+            BooleanSupplier caughtUp) {
+        this.table = table;
+        this.budget = budget;
+        this.weightMax = weightMax;
+        this.clock = clock;
+        this.caughtUp = caughtUp;
+    }
+
+    /** Returns the exception that refuses a write, or null if the leader may append it. */
+    @Nullable
+    MusterException refusal(@Nullable CommandId id, Payload envelope) {
+        Envelope.Key key = Envelope.keyOf(envelope);
+        if (key == null) {
+            return null;
+        }
+        int hash = key.value().hashCode();
+        String limit = reachedLimit(key);
+        if (limit == null) {
+            recent = recent.length == 0 ? new int[RECENT_MAX] : recent;
+            recent[Math.floorMod(passed++, RECENT_MAX)] = hash;
+            return null;
+        }
+        if (table.get().contains(key.value()) || Arrays.stream(recent).anyMatch(each -> each == hash)) {
+            return null;
+        }
+        return caughtUp.getAsBoolean()
+                ? new OverloadedException(TABLE + limit, RETRY_AFTER, id)
+                : new NoQuorumException("the new leader has not applied its log yet", RETRY_AFTER, id);
+    }
+
+    private @Nullable String reachedLimit(Envelope.Key key) {
+        long now = clock.getAsLong();
+        IdempotencyKeys.Usage usage = table.get().usage();
+        // Only an entry removes expired keys, so they must not keep it out.
+        if (key.max() == Envelope.Key.NO_EVICTION
+                && usage.weight() >= weightMax
+                && (double) usage.weight() * table.get().bytesAt(now) / usage.bytes() >= weightMax) {
+            return " of this group (shorten muster.idempotency.window, or set muster.idempotency.max to forget the"
+                    + " oldest keys)";
+        }
+        // At its cap a group replaces its oldest key, and does not grow.
+        return usage.keys() < key.max() && budget.isExhausted(now)
+                ? " (muster.idempotency.max-bytes=" + budget.maxBytes()
+                        + "; raise it or the heap, or shorten muster.idempotency.window)"
+                : null;
+    }
+
+    /** Returns whether a write was refused here. It is not repeated, because later writes would wait behind it. */
+    static boolean isRefusal(MusterException refusal) {
+        return refusal instanceof OverloadedException && refusal.getMessage().contains(TABLE);
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.codec.Packer;
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class KeyPagesTest {
+    private final KeyPages pages = new KeyPages();
+
+    private static KeyPages.Row row(String key, int index, int resultBytes) {
+        return new KeyPages.Row(
+                key, new byte[16], index, new Stored(Applied.Kind.RESULT, index, new byte[resultBytes]));
+    }
+
+    private static long indexOf(KeyPages.Row row) {
+        return row == null ? -1 : row.stored().index();
+    }
+
+    private static String text(List<byte[]> parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        parts.forEach(all::writeBytes);
+        return HexFormat.of().formatHex(all.toByteArray());
+    }
+
+    @Test
+    void behavesLikeAnOrderedMapAndKeepsEarlierPagesUnchanged() {
+        Map<String, KeyPages.Row> model = new LinkedHashMap<>();
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 1; i <= 20_000; i++) {
+            String key = "k\u00e9" + random.nextInt(3000);
+            assertEquals(indexOf(model.get(key)), indexOf(pages.find(key)));
+            assertEquals(indexOf(model.remove(key)), indexOf(pages.remove(key)));
+            if (random.nextInt(10) < (i < 10_000 ? 8 : 1)) {
+                model.put(key, row(key, i, i % 500 == 0 ? 5000 : i % 30));
+                pages.add(model.get(key));
+            }
+        }
+        List<byte[]> frozen = pages.pages();
+        Packer expected = new Packer();
+        for (KeyPages.Row row : model.values()) {
+            row.write(expected);
+            assertEquals(indexOf(row), indexOf(pages.first()));
+            pages.remove(row.key());
+        }
+
+        assertEquals(text(List.of(expected.toByteArray())), text(frozen));
+        assertEquals(List.of(0, 0L), List.of(pages.size(), pages.bytes()));
+    }
+
+    @Test
+    void aKeyTakesLittleMoreThanItsContentAndExpiredPagesAreKnown() {
+        for (int i = 1; i <= 10_000; i++) {
+            pages.add(row("key-" + i, i, 10));
+        }
+
+        assertTrue(pages.bytes() / 10_000 < 70, () -> pages.bytes() + " bytes");
+        assertEquals(0, pages.expiredBytes(0));
+        assertEquals(0.5, (double) pages.expiredBytes(5000) / pages.bytes(), 0.02);
+        assertEquals(pages.bytes(), pages.expiredBytes(10_000));
+    }
+}

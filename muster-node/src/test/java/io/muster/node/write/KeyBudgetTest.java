@@ -1,0 +1,112 @@
+package io.muster.node.write;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.CommandId;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.OverloadedException;
+import io.muster.apply.Envelope;
+import io.muster.apply.ReplicatedState;
+import io.muster.config.RuntimeKeys;
+import io.muster.node.env.KeyBudget;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.spi.CommandHandler;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class KeyBudgetTest {
+    private static final int UNSET = Envelope.Key.NO_EVICTION;
+    private static final long WINDOW = 60_000;
+
+    private final ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
+    private long now = 1000;
+    private boolean caughtUp = true;
+
+    @BeforeEach
+    void storeTenKeys() {
+        state.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, WINDOW, 0), now)));
+        for (int i = 0; i < 10; i++) {
+            state.apply(new Entry(state.applied() + 1, 1, EntryKind.COMMAND, write("k" + i, UNSET)));
+        }
+    }
+
+    private Payload write(String key, int max) {
+        Envelope.Key logged = key == null ? null : new Envelope.Key(key, WINDOW, max);
+        return Envelope.stamp(Envelope.command(new CommandId(7, state.applied()), 0, logged, new byte[1]), now);
+    }
+
+    private KeyAdmission admission(KeyBudget budget, long weightMax) {
+        budget.cover(() -> List.of(state.keys()));
+        return new KeyAdmission(state::keys, budget, weightMax, () -> now, () -> caughtUp);
+    }
+
+    private KeyAdmission fullNode() {
+        return admission(new KeyBudget(100, 0), Long.MAX_VALUE);
+    }
+
+    private KeyAdmission fullGroup() {
+        return admission(new KeyBudget(Long.MAX_VALUE, 0), 100);
+    }
+
+    @Test
+    void onlyANewKeyIsRefusedAndOnlyUntilOthersExpire() {
+        List<KeyAdmission> both = List.of(fullNode(), fullGroup());
+        for (KeyAdmission full : both) {
+            MusterException refusal = full.refusal(null, write("new", UNSET));
+            assertInstanceOf(OverloadedException.class, refusal);
+            assertTrue(KeyAdmission.isRefusal(refusal));
+            assertNull(full.refusal(null, write("k0", UNSET)));
+            assertNull(full.refusal(null, write(null, UNSET)));
+        }
+        now += WINDOW;
+        both.forEach(full -> assertNull(full.refusal(null, write("new", UNSET))));
+    }
+
+    @Test
+    void aCapThatTheApplicationHasSetEvicts() {
+        assertNull(fullGroup().refusal(null, write("new", 1000)));
+        assertNull(fullNode().refusal(null, write("new", 10)));
+        assertInstanceOf(OverloadedException.class, fullNode().refusal(null, write("new", 11)));
+    }
+
+    @Test
+    void theDefaultBudgetAdmitsWhatFittedTheHeapWithoutIt() {
+        assertNull(admission(new KeyBudget(100, 1 << 20), Long.MAX_VALUE).refusal(null, write("new", UNSET)));
+    }
+
+    @Test
+    void aKeyThatTheLeaderMayNotHaveAppliedIsNotRefusedForGood() {
+        KeyAdmission admission =
+                admission(new KeyBudget(Long.MAX_VALUE, 0), state.keys().usage().weight() + 1);
+        assertNull(admission.refusal(null, write("pending", UNSET)));
+        state.apply(new Entry(state.applied() + 1, 1, EntryKind.COMMAND, write("last", UNSET)));
+
+        assertNull(admission.refusal(null, write("pending", UNSET)));
+        caughtUp = false;
+        assertInstanceOf(NoQuorumException.class, admission.refusal(null, write("inherited", UNSET)));
+    }
+
+    @Test
+    void aCapCountsAsSetEvenAtItsDefault() {
+        Map<String, String> set = new HashMap<>(Map.of("muster.preset", "development"));
+        assertFalse(
+                RuntimeKeys.evictsKeys(MusterConfig.read(set::get, set.keySet()).orThrow()));
+        for (String cap : List.of("1000000", "5")) {
+            set.put("muster.idempotency.max", cap);
+            MusterConfig config = MusterConfig.read(set::get, set.keySet()).orThrow();
+            assertTrue(RuntimeKeys.evictsKeys(config));
+            assertEquals(Integer.parseInt(cap), config.sessions().idempotencyMax());
+        }
+    }
+}
