@@ -131,7 +131,7 @@ groups:
           summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load or raise muster.limits.queue."
 
       - alert: MusterShardNearlyFull
-        expr: muster_shard_bytes > ignoring(group) group_left 0.8 * muster_shard_max_bytes
+        expr: (muster_shard_bytes - muster_shard_evictable_bytes or muster_shard_bytes) > ignoring(group) group_left 0.8 * muster_shard_max_bytes
         for: 5m
         labels:
           severity: warning

@@ -24,8 +24,14 @@ public @interface Job {
     /** {@return the queue in which each attempt holds a slot; by default there is none} */
     String queue() default "";
 
-    /** {@return how long a job that has ended is kept, and its key taken} */
+    /** {@return how long a job that has ended is kept; a full shard evicts successes earlier} */
     String retention() default "24h";
+
+    /**
+     * {@return the least time for which the key of a job that has ended refuses duplicates; by default the retention} A
+     * full shard may evict the result earlier, but not the key.
+     */
+    String keyWindow() default "";
 
     /** {@return the further attempts after a failed one} */
     int retries() default 0;

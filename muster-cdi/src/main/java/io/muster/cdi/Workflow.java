@@ -25,6 +25,12 @@ public @interface Workflow {
     /** {@return how long a closed execution is kept, such as {@code 7d}; {@code ${key:default}} is replaced} */
     String retention() default "24h";
 
+    /**
+     * {@return the least time for which the key of a closed execution refuses duplicates; by default the retention} A
+     * full shard may evict the result earlier, but not the key.
+     */
+    String keyWindow() default "";
+
     /** {@return the queue in which each execution holds a slot from its beginning to its end; by default none} */
     String queue() default "";
 }

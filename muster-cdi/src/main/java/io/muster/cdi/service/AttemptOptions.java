@@ -8,6 +8,7 @@ import io.muster.service.queue.internal.QueueConfig;
 import io.muster.service.workflow.ActivityOptions;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads how the attempts at an activity or a job run. A wrong value causes an {@link IllegalArgumentException}. */
 final class AttemptOptions {
@@ -65,6 +66,11 @@ final class AttemptOptions {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(attribute + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the attribute {@code keyWindow}, or null for the retention. */
+    static @Nullable Duration keyWindow(String text, Inspection inspection) {
+        return inspection.expand(text).isEmpty() ? null : duration("keyWindow", text, inspection);
     }
 
     /** Returns the name of a configured queue, or the empty string. A misspelled name must not escape its limits. */

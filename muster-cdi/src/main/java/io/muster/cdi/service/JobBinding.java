@@ -16,6 +16,7 @@ import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +31,11 @@ final class JobBinding implements ServiceBinding {
 
     private final List<Found> jobs = new ArrayList<>();
 
-    private record Found(Class<?> bean, Method method, JobOptions options) {}
+    private record Found(
+            Class<?> bean,
+            Method method,
+            JobOptions options,
+            @Nullable Duration keyWindow) {}
 
     @Override
     public void inspect(InjectionSite site, Inspection inspection) {
@@ -83,8 +88,9 @@ final class JobBinding implements ServiceBinding {
                     job.name(),
                     AttemptOptions.duration("retention", job.retention(), inspection),
                     AttemptOptions.of(job, inspection));
-            var unused = JobClient.add(trial, bean, method, options, arguments -> null);
-            jobs.add(new Found(bean, method, options));
+            Duration keyWindow = AttemptOptions.keyWindow(job.keyWindow(), inspection);
+            var unused = JobClient.add(trial, bean, method, options, keyWindow, arguments -> null);
+            jobs.add(new Found(bean, method, options, keyWindow));
         } catch (IllegalArgumentException e) {
             inspection
                     .problems()
@@ -101,6 +107,7 @@ final class JobBinding implements ServiceBinding {
                             found.bean(),
                             found.method(),
                             found.options(),
+                            found.keyWindow(),
                             body(beans.find(found.bean()), found.method(), beans));
         }
     }

@@ -26,6 +26,7 @@ import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ final class WorkflowBinding implements ServiceBinding {
     private final WorkflowCatalog trial = new WorkflowCatalog();
 
     private final Map<Class<?>, WorkflowOptions> workflows = new LinkedHashMap<>();
+    private final Map<Class<?>, Duration> keyWindows = new LinkedHashMap<>();
     private final List<Found> activities = new ArrayList<>();
     private final Set<Class<?>> inspected = new HashSet<>();
     private volatile boolean instantiated;
@@ -152,8 +154,12 @@ final class WorkflowBinding implements ServiceBinding {
                     annotation.version(),
                     AttemptOptions.duration("retention", annotation.retention(), inspection),
                     AttemptOptions.queue(annotation.queue(), inspection));
-            trial.add(bean, options, replay -> new Ending.Parked("", null, -1));
+            Duration keyWindow = AttemptOptions.keyWindow(annotation.keyWindow(), inspection);
+            trial.add(bean, options, keyWindow, replay -> new Ending.Parked("", null, -1));
             workflows.put(bean, options);
+            if (keyWindow != null) {
+                keyWindows.put(bean, keyWindow);
+            }
         } catch (IllegalArgumentException e) {
             problems.error(1671, where, String.valueOf(e.getMessage()));
         }
@@ -212,7 +218,7 @@ final class WorkflowBinding implements ServiceBinding {
         }
         workflows.forEach((type, options) -> {
             Bean<?> bean = beans.find(type);
-            catalog.add(type, options, replay -> {
+            catalog.add(type, options, keyWindows.get(type), replay -> {
                 instantiateActivities(beans);
                 return beans.use(bean, code -> {
                     if (doubles != null) {

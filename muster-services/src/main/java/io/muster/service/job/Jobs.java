@@ -1,6 +1,7 @@
 package io.muster.service.job;
 
 import io.muster.service.workflow.WorkflowHandle;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,21 @@ public interface Jobs {
      * @throws IllegalArgumentException if there is no such method, the name is taken, or a type cannot be encoded
      */
     void register(Object instance, String method, JobOptions options);
+
+    /**
+     * Like {@link #register(Object, String, JobOptions)}, for a job whose keys stay taken for another time than its
+     * retention.
+     *
+     * @param instance the object whose method runs
+     * @param method the name of the method
+     * @param options its name, retention, retries and queue
+     * @param keyWindow the least time for which the key of a job that has ended refuses duplicates: 1 second to 100
+     *     years
+     * @throws IllegalArgumentException if the method cannot be a job, or the window is out of range
+     */
+    default void register(Object instance, String method, JobOptions options, Duration keyWindow) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support a key window");
+    }
 
     /**
      * {@return a message for each job that is open or scheduled, and whose code this node lacks} That is the sign of a

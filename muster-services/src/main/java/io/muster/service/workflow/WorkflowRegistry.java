@@ -1,5 +1,6 @@
 package io.muster.service.workflow;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,6 +21,22 @@ public interface WorkflowRegistry {
      */
     <W extends WorkflowCode<?, ?>> void register(
             Class<W> type, WorkflowOptions options, Supplier<? extends W> instances);
+
+    /**
+     * Registers a workflow whose keys stay taken for another time than its retention.
+     *
+     * @param <W> its class
+     * @param type its class, which names the input and result types
+     * @param options its name, version and retention
+     * @param keyWindow the least time for which the key of a closed execution refuses duplicates: 1 second to 100 years
+     * @param instances called for each replay
+     * @throws IllegalArgumentException if the name is invalid or taken, the window is out of range, or a type cannot be
+     *     encoded
+     */
+    default <W extends WorkflowCode<?, ?>> void register(
+            Class<W> type, WorkflowOptions options, Duration keyWindow, Supplier<? extends W> instances) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support a key window");
+    }
 
     /**
      * Registers each method of an interface as an activity named {@code Interface.method}.

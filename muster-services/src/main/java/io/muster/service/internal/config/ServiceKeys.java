@@ -131,6 +131,12 @@ public final class ServiceKeys implements ModuleKeys {
             .describe("Size of the closed executions in one shard that does not count against"
                     + " `muster.shard.max-bytes`.");
 
+    public static final ConfigKey<String> WORKFLOW_WHEN_FULL = KEYS.choice(
+                    "muster.workflow.when-full", "evict", "refuse")
+            .byDefault("evict")
+            .describe("Whether a full shard evicts the results of finished executions, or keeps them and refuses new"
+                    + " work.");
+
     public static final ConfigKey<Integer> WORKFLOW_MAX_ACTIVITIES = KEYS.integer(
                     "muster.workflow.max-activities", 1, 100_000)
             .byDefault("256")

@@ -33,13 +33,9 @@ final class DeclaredJob<A extends @Nullable Object> implements JobType<A> {
         return type.name();
     }
 
-    private String keyOrNew(@Nullable String key) {
-        return key != null ? key : workflows.starts().newKey();
-    }
-
     @Override
     public WorkflowHandle<@Nullable Void> enqueue(@Nullable String key, A argument, StartOptions options) {
-        return workflows.<@Nullable Void>start(type, keyOrNew(key), argument, options);
+        return workflows.<@Nullable Void>start(type, key, argument, options);
     }
 
     @Override
@@ -54,8 +50,9 @@ final class DeclaredJob<A extends @Nullable Object> implements JobType<A> {
         List<String> keys = new ArrayList<>();
         List<StoredStart> starts = new ArrayList<>();
         for (A argument : arguments) {
-            keys.add(keyOrNew(keyOf.apply(argument)));
-            starts.add(workflows.starts().prepare(type, argument, options.apply(argument)));
+            String key = keyOf.apply(argument);
+            keys.add(key != null ? key : workflows.starts().newKey());
+            starts.add(workflows.starts().prepare(type, key, argument, options.apply(argument)));
         }
         List<WorkflowEngine.Outcome> outcomes = workflows.starts().startAll(type, keys, starts);
         return IntStream.range(0, keys.size())

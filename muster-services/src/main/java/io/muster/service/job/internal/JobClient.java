@@ -14,6 +14,7 @@ import io.muster.service.workflow.internal.WorkflowType;
 import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,21 +54,36 @@ public final class JobClient implements Jobs {
 
     /** Adds a job to a catalog, or throws {@link IllegalArgumentException} with the remedy. */
     public static WorkflowType add(
-            WorkflowCatalog catalog, Class<?> bean, Method method, JobOptions options, ActivityType.Body body) {
+            WorkflowCatalog catalog,
+            Class<?> bean,
+            Method method,
+            JobOptions options,
+            @Nullable Duration keyWindow,
+            ActivityType.Body body) {
         String name = options.name().isEmpty() ? bean.getSimpleName() + "." + method.getName() : options.name();
         WorkflowOptions identity = new WorkflowOptions(
                 PREFIX + name, 1, options.retention(), options.attempts().queue());
-        return catalog.addJob(identity, options.attempts(), bean, method, body);
+        return catalog.addJob(identity, keyWindow, options.attempts(), bean, method, body);
     }
 
     /** Declares a method of a bean class as a job of this node. */
-    public void declare(Class<?> bean, Method method, JobOptions options, ActivityType.Body body) {
-        declared.add(new Declared(bean, method, add(catalog, bean, method, options, body)));
+    public void declare(
+            Class<?> bean, Method method, JobOptions options, @Nullable Duration keyWindow, ActivityType.Body body) {
+        declared.add(new Declared(bean, method, add(catalog, bean, method, options, keyWindow, body)));
         resolved.clear();
     }
 
     @Override
     public void register(Object instance, String name, JobOptions options) {
+        declare(instance, name, options, null);
+    }
+
+    @Override
+    public void register(Object instance, String name, JobOptions options, Duration keyWindow) {
+        declare(instance, name, options, Objects.requireNonNull(keyWindow, "keyWindow"));
+    }
+
+    private void declare(Object instance, String name, JobOptions options, @Nullable Duration keyWindow) {
         Class<?> bean = instance.getClass();
         List<Method> found = Stream.<Class<?>>iterate(bean, Objects::nonNull, Class::getSuperclass)
                 .map(type -> Stream.of(type.getDeclaredMethods())
@@ -86,7 +102,7 @@ public final class JobClient implements Jobs {
             throw new IllegalArgumentException(bean.getName() + " is anonymous. Give the job a name");
         }
         Method method = found.getFirst();
-        declare(bean, method, options, arguments -> catalog.contexts()
+        declare(bean, method, options, keyWindow, arguments -> catalog.contexts()
                 .<@Nullable Object>inScope(() -> WorkflowCatalog.invoke(method, instance, arguments)));
     }
 

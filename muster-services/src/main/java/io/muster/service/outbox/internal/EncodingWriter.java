@@ -53,7 +53,7 @@ abstract class EncodingWriter implements OutboxWriter {
     public <A extends @Nullable Object> String enqueue(
             JobType<A> job, @Nullable String key, A argument, StartOptions options) {
         String name = key == null ? starts().newKey() : Names.check("job", key);
-        write(new Effect.Start(name, starts().prepare(workflows().jobs().typeOf(job), argument, options)));
+        write(new Effect.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)));
         return name;
     }
 

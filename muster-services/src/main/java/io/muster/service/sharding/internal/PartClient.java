@@ -56,13 +56,19 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         shards.verify(shardGroup, options().timeout());
     }
 
-    /** Throws {@link OverloadedException} if a shard has no room for new work of this size. */
+    /** Throws {@link OverloadedException} if a shard has no room for new work, even after eviction. */
     public void checkRoom(ShardId shard, long bytes) {
         shards.awaitReplay(shard, options().timeout());
         if (!shards.hasRoom(shard, bytes, options().timeout())) {
             throw new OverloadedException(
                     shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
         }
+    }
+
+    /** Returns what a shard holds, wherever it is. Below command level 4 it has only the size of a local replica. */
+    public ShardUsage usage(ShardId shard, Consistency level) {
+        shards.awaitReplay(shard, options().timeout());
+        return shards.usages().read(shard, level);
     }
 
     /** Returns whether a shard has room for this much within a reserve of an eighth beyond its limit. */
@@ -74,6 +80,11 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     public int level(ShardId shard) {
         shards.awaitReplay(shard, options().timeout());
         return shards.level(shard, 2);
+    }
+
+    /** Returns whether a shard is known to have a command level, without a wait. */
+    public boolean hasLevel(ShardId shard, int level) {
+        return shards.level(shard, level) >= level;
     }
 
     /** Returns whether a shard has command level 2, after a wait of some seconds if this node has just begun to ask. */

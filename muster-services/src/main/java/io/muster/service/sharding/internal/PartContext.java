@@ -22,7 +22,10 @@ public interface PartContext<C> {
     /** Returns the shard's command level. Apply must keep the behavior of each released level for its entries. */
     int level();
 
-    /** Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader. */
+    /**
+     * Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader, after it has
+     * evicted the {@link FinishedWork} that may go.
+     */
     boolean full();
 
     /** Returns the {@code muster.idempotency.window} of the shard's latest leader, in milliseconds. */

@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.service.internal.Timers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The deterministic half of a part in one shard.
@@ -17,6 +18,14 @@ public interface PartLogic<C, R> {
 
     /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
     void tick(PartContext<C> context);
+
+    /** Returns the rows that give way in a full shard, or null. At most one part has some. */
+    default @Nullable FinishedWork finished() {
+        return null;
+    }
+
+    /** Removes what lower command levels have left behind, in the entry that raises the shard to level 4. */
+    default void reachedLevel4() {}
 
     /**
      * Reacts to a restore or a forced new cluster, after which this shard or any other may have lost entries.

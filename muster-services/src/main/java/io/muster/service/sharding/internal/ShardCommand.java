@@ -9,10 +9,22 @@ import org.jspecify.annotations.Nullable;
 /** The commands of a shard. */
 sealed interface ShardCommand {
     /** Draws a new token, if the entry has this term. The first one records the number of shards in the group. */
-    record Begin(long term, int shards, long maxBytes) implements ShardCommand {}
+    record Begin(
+            long term,
+            int shards,
+            long maxBytes,
+            @Added(level = 4) boolean keepsResults) implements ShardCommand {
+        Begin(long term, int shards, long maxBytes) {
+            this(term, shards, maxBytes, false);
+        }
+    }
 
     /** Raises the shard to a command level, which every member supports. Later entries are applied at that level. */
-    record Upgrade(int level) implements ShardCommand {}
+    record Upgrade(int level, @Added(level = 4) boolean keepsResults) implements ShardCommand {
+        Upgrade(int level) {
+            this(level, false);
+        }
+    }
 
     /** Fires the due timers of all parts. */
     record Tick() implements ShardCommand {}

@@ -82,6 +82,7 @@ public final class ShardModule implements ServiceModule {
             node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
             node.telemetry()
                     .gauge("muster_shard_level" + label, () -> shards.peek(runner.id(), ShardState::currentLevel, 0));
+            shards.usages().export(runner.id());
             runner.start();
         }
         node.telemetry().gauge("muster_shard_max_bytes", shards::maxBytes);
@@ -119,6 +120,13 @@ public final class ShardModule implements ServiceModule {
         if (shards.level(shard, 4) >= 4) {
             var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
         }
+    }
+
+    /** Returns what each shard holds in this node's replica. It is cheap, and it never waits for another node. */
+    public Map<ShardId, ShardUsage> usage() {
+        Map<ShardId, ShardUsage> usage = new TreeMap<>();
+        layout.all().forEach(id -> usage.put(id, started().shards().usages().peek(id)));
+        return usage;
     }
 
     /** Returns a caller's access to a part on the started node. */

@@ -138,7 +138,7 @@ final class ShardRunner {
 
     /** Warns at 80 % of the limit, and again only after the shard has been below 70 %. */
     private void warnIfNearlyFull() {
-        long percent = 100 * shards.bytes(id) / shards.maxBytes();
+        long percent = 100 * shards.usages().peek(id).occupied() / shards.maxBytes();
         if (percent >= 80 && !nearlyFull) {
             Driver.LOG.log(
                     Level.WARNING,
@@ -174,7 +174,8 @@ final class ShardRunner {
         if (!eligible() || (id.number() > 0 && shards.recorded(id.group()) == 0)) {
             return false;
         }
-        ShardCommand begin = new ShardCommand.Begin(term, shards.layout().count(id.group()), shards.maxBytes());
+        ShardCommand begin = new ShardCommand.Begin(
+                term, shards.layout().count(id.group()), shards.maxBytes(), shards.keepsResults());
         if (!(shards.call(id, begin, shards.options().withForward(false)) instanceof ShardReply.Done begun)) {
             return false;
         }

@@ -27,6 +27,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     private static final long DEFAULT_KEY_WINDOW = Duration.ofHours(24).toMillis();
 
+    /** Bounds the time of one entry, as after a change of the limit. The next entries go on. */
+    private static final int EVICTIONS_PER_ENTRY = 8192;
+
     private final ShardId id;
     private final Tables tables = new Tables();
     private final PartTables own;
@@ -35,11 +38,13 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter upgradedTo;
     private final Counter maxBytes;
     private final Counter keyWindow;
+    private final Counter keepsResults;
     private final Counter recovery;
     private final Counter lastTime;
     private final Counter rewoundTo;
     private final Table<String, Attempts> attempts;
     private final Outbox outbox;
+    private final @Nullable FinishedWork finished;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
     private final ArrayDeque<Outbox.Letter> toSelf = new ArrayDeque<>();
 
@@ -60,12 +65,18 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.upgradedTo = own.counter("level");
         this.maxBytes = own.counter("max-bytes");
         this.keyWindow = own.counter("key-window");
+        this.keepsResults = own.counter("keeps-results");
         this.recovery = own.counter("recovery");
         this.lastTime = own.counter("last-time");
         this.rewoundTo = own.counter("rewound-to");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
+        this.finished = parts.values().stream()
+                .map(part -> part.logic.finished())
+                .filter(Objects::nonNull)
+                .findAny()
+                .orElse(null);
     }
 
     @Override
@@ -115,8 +126,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                                 ? new ShardReply.Stale()
                                 : new ShardReply.Answered(mounted(run.part()).apply(run.body(), run.context(), entry));
                     case ShardCommand.Begin begin -> begin(begin, entry);
-                    case ShardCommand.Upgrade upgrade ->
-                        done(() -> upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level())));
+                    case ShardCommand.Upgrade upgrade -> done(() -> upgrade(upgrade));
                     case ShardCommand.Tick tick -> done(() -> parts.values().forEach(part -> part.tick(entry)));
                     case ShardCommand.Attempt attempt -> attempt(attempt);
                     case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
@@ -140,7 +150,36 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
         }
+        makeRoom(now);
         return reply;
+    }
+
+    private void upgrade(ShardCommand.Upgrade upgrade) {
+        boolean reaches4 = currentLevel() < 4 && upgrade.level() >= 4;
+        upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level()));
+        if (reaches4) {
+            keepsResults.set(upgrade.keepsResults() ? 1 : 0);
+            parts.values().forEach(part -> part.logic.reachedLevel4());
+        }
+    }
+
+    private boolean full() {
+        return maxBytes.value() > 0 && bytes() >= maxBytes.value();
+    }
+
+    /** Evicts finished work until the shard is below its limit. Callers have counted that room as free. */
+    private void makeRoom(long now) {
+        boolean more = currentLevel() >= 4;
+        for (int i = 0; finished != null && more && i < EVICTIONS_PER_ENTRY && full(); i++) {
+            more = finished.evict(now, keepsResults.value() != 0);
+        }
+    }
+
+    /** Returns what the shard holds, given the limit and the clock of this node. */
+    ShardUsage usage(long limit, long now) {
+        return finished == null || currentLevel() < 4
+                ? ShardUsage.of(limit, bytes())
+                : finished.usage(limit, bytes(), Math.max(now, lastTime.value()), keepsResults.value() != 0);
     }
 
     /** Another shard may remember numbers that this one has drawn and lost, so they all continue far above those. */
@@ -187,6 +226,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
         shards.set(begin.shards());
         maxBytes.set(begin.maxBytes());
+        keepsResults.set(currentLevel() >= 4 && begin.keepsResults() ? 1 : 0);
         token.set(tables.tokens().next(entry));
         return new ShardReply.Done(token.value());
     }
@@ -318,7 +358,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         @Override
         public boolean full() {
-            return maxBytes.value() > 0 && bytes() >= maxBytes.value();
+            makeRoom(entry().time().toEpochMilli());
+            return ShardState.this.full();
         }
 
         @Override

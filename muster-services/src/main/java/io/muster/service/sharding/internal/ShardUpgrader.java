@@ -66,7 +66,7 @@ final class ShardUpgrader {
 
     private void upgrade(ShardId shard, int level) {
         try {
-            shards.call(shard, new ShardCommand.Upgrade(level), shards.options());
+            shards.call(shard, new ShardCommand.Upgrade(level, shards.keepsResults()), shards.options());
         } catch (NotReadyException e) {
             // A member was downgraded after it had answered. The shard's other work must continue.
             Driver.LOG.log(Level.DEBUG, () -> shard.name() + " keeps its level: " + e.getMessage());

@@ -42,9 +42,6 @@ final class Shards {
 
     private static final ShardQuery<Boolean, Integer> RECORDED =
             ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
-    private static final ShardQuery<Boolean, Long> BYTES =
-            ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> state.bytes());
-
     private static final ShardQuery<Boolean, Integer> LEVEL =
             ShardQuery.ofState("shard", "level", Boolean.class, Integer.class, (state, none) -> state.currentLevel());
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
@@ -63,6 +60,8 @@ final class Shards {
     private final Map<ShardId, Size> sizes = new ConcurrentHashMap<>();
     private final boolean placed;
     private final ShardQueries queries;
+    private final ShardUsages usages;
+    private final ShardQuery<Boolean, Long> charged;
     private volatile boolean stopping;
 
     /** The size of a shard on other nodes, and until when callers rely on it. */
@@ -81,7 +80,10 @@ final class Shards {
         this.placed = node.config().get(ClusterKeys.PLACEMENT_ENABLED);
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
-        queries.serve(BYTES);
+        this.usages = new ShardUsages(this);
+        this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> usages.of(state)
+                .charged());
+        queries.serve(charged);
         queries.serve(LEVEL);
     }
 
@@ -101,6 +103,15 @@ final class Shards {
     /** Returns whether this node serves a shard from its own replica. */
     boolean holds(ShardId id) {
         return !placed || replica(id).group().group().isLocal();
+    }
+
+    ShardUsages usages() {
+        return usages;
+    }
+
+    /** Returns whether this node, as a leader, lets a full shard refuse work instead of evicting results. */
+    boolean keepsResults() {
+        return node.config().get(ServiceKeys.WORKFLOW_WHEN_FULL).equals("refuse");
     }
 
     ShardQueries queries() {
@@ -176,7 +187,7 @@ final class Shards {
                 && Waits.left(node.host(), known.until()).isPositive()) {
             return true;
         }
-        long bytes = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, BYTES, true, limit));
+        long bytes = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, charged, true, limit));
         if (!holds) {
             sizes.put(id, new Size(bytes, Waits.deadline(node.host(), Driver.IDLE)));
         }
@@ -187,7 +198,9 @@ final class Shards {
     private boolean hasRoomAfterCatchUp(ShardId id, long more) {
         Replica replica = replica(id);
         try {
-            return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, replica.state()::bytes) + more
+            return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, () -> usages.of(replica.state())
+                                    .charged())
+                            + more
                     <= maxBytes;
         } catch (MusterException noQuorum) {
             return false;

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
+import io.muster.service.workflow.WorkflowInfo;
 
 /** The exceptions that all engines throw to callers. */
 public final class Refusals {
@@ -13,7 +14,19 @@ public final class Refusals {
         return new ServiceException(
                 "MUSTER-0880",
                 ServiceException.Reason.NOT_FOUND,
-                "there is no workflow " + type + "/" + key + ": it was never started, or its retention has ended");
+                "there is no workflow " + type + "/" + key
+                        + ": it was never started, or its retention has ended, or a full shard has evicted it");
+    }
+
+    /** Returns the exception for an execution of which only the key is kept. */
+    public static ServiceException evicted(WorkflowInfo info) {
+        return new ServiceException(
+                "MUSTER-0987",
+                ServiceException.Reason.NOT_FOUND,
+                "workflow " + info.type() + "/" + info.key() + " has ended as " + info.state()
+                        + ", and its result and history have expired."
+                        + " To keep them longer, raise its retention or muster.shard.max-bytes, or set"
+                        + " muster.workflow.when-full=refuse");
     }
 
     /** Returns the exception for a start with another input. */

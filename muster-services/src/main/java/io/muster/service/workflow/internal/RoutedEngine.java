@@ -52,7 +52,13 @@ final class RoutedEngine implements WorkflowEngine {
         StartOptions delayed = options.startAt()
                 .map(time -> options.withDelay(Duration.between(type.now(), time)))
                 .orElse(options);
-        return new Launch(delayed, launch.context(), launch.signal(), launch.order(), launch.idempotencyKey());
+        return new Launch(
+                delayed,
+                launch.context(),
+                launch.signal(),
+                launch.order(),
+                launch.idempotencyKey(),
+                launch.generatedKey());
     }
 
     @Override

@@ -38,7 +38,8 @@ public final class Starts {
                 catalog.contexts().capture(catalog.monitor().tracer()),
                 signal,
                 catalog.monitor().nextOrder(),
-                null);
+                null,
+                false);
     }
 
     /** Returns a key that no other call on any node returns. */
@@ -53,10 +54,18 @@ public final class Starts {
         return StoredStart.of(type, type.encodeInput(input), launch(options, null));
     }
 
-    WorkflowEngine.Launched start(WorkflowType type, String key, @Nullable Object input, StartOptions options) {
+    /** Like {@link #prepare}, for a job whose key comes from {@link #newKey} if the caller has chosen none. */
+    public StoredStart prepare(
+            WorkflowType type, @Nullable String chosenKey, @Nullable Object input, StartOptions options) {
+        StoredStart start = prepare(type, input, options);
+        return chosenKey == null ? start.withKeyWindow(StoredStart.GENERATED_KEY) : start;
+    }
+
+    WorkflowEngine.Launched start(
+            WorkflowType type, String key, boolean generatedKey, @Nullable Object input, StartOptions options) {
         WorkflowThread.forbid("Workflows");
         Names.check("workflow execution", key);
-        return start(type, key, type.encodeInput(input), launch(options, null));
+        return start(type, key, type.encodeInput(input), launch(options, null).withGeneratedKey(generatedKey));
     }
 
     private WorkflowEngine.Launched start(WorkflowType type, String key, Bytes input, WorkflowEngine.Launch launch) {
@@ -91,7 +100,12 @@ public final class Starts {
                     "this node lacks the code of '" + stored.type() + "': deploy it under that name");
         }
         var launch = new WorkflowEngine.Launch(
-                stored.options().restored(), stored.context(), null, stored.order(), idempotencyKey);
+                stored.options().restored(),
+                stored.context(),
+                null,
+                stored.order(),
+                idempotencyKey,
+                stored.keyWindow() == StoredStart.GENERATED_KEY);
         try {
             start(type, key, stored.input(), launch);
         } catch (IdempotencyConflictException e) {

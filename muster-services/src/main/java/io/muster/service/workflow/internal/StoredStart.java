@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.StartOptions;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
  * @param options the options, with the queue that this code declares
  * @param context the values of the context carriers
  * @param order its position among the waiting work of a queue, as a time in microseconds
+ * @param keyWindow the milliseconds for which its key stays taken; 0 for the retention, or {@link #GENERATED_KEY}
  */
 public record StoredStart(
         String type,
@@ -27,7 +29,11 @@ public record StoredStart(
         Bytes input,
         Options options,
         SortedMap<String, String> context,
-        long order) {
+        long order,
+        @Added(level = 4) long keyWindow) {
+    /** Stands for the window of a key that Muster has generated, which no caller repeats. */
+    public static final long GENERATED_KEY = -1;
+
     /** The stored form of {@link StartOptions}. Times are in milliseconds, and 0 stands for none. */
     public record Options(
             long delay,
@@ -81,7 +87,18 @@ public record StoredStart(
                 input,
                 Options.of(launch.options(), type),
                 launch.context(),
-                launch.order());
+                launch.order(),
+                launch.generatedKey() ? GENERATED_KEY : type.keyWindow());
+    }
+
+    /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
+    public StoredStart atLevel(int level) {
+        return level >= 4 ? this : withKeyWindow(0);
+    }
+
+    /** Returns a copy with another window for its key. */
+    public StoredStart withKeyWindow(long window) {
+        return new StoredStart(type, version, retention, job, input, options, context, order, window);
     }
 
     /** Returns a copy with another version, retention, queue and position. */
@@ -96,6 +113,6 @@ public record StoredStart(
                 queue,
                 options.queueKey(),
                 options.priority());
-        return new StoredStart(type, nextVersion, nextRetention, job, input, next, context, nextOrder);
+        return new StoredStart(type, nextVersion, nextRetention, job, input, next, context, nextOrder, keyWindow);
     }
 }

@@ -21,6 +21,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -146,12 +147,18 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     }
 
     /** Adds a workflow, or throws {@link IllegalArgumentException} with the remedy. */
-    public synchronized void add(Class<?> type, WorkflowOptions options, WorkflowType.Instances instances) {
+    public void add(Class<?> type, WorkflowOptions options, WorkflowType.Instances instances) {
+        add(type, options, null, instances);
+    }
+
+    /** Like the other {@code add}, with a window for its keys, or with null for the retention. */
+    public synchronized void add(
+            Class<?> type, WorkflowOptions options, @Nullable Duration keyWindow, WorkflowType.Instances instances) {
         checkName("workflow", options.name(), workflows.keySet());
         if (byClass.containsKey(type)) {
             throw new IllegalArgumentException(type.getName() + " is already registered. Register a class once");
         }
-        WorkflowType added = new WorkflowType(this, type, options, instances);
+        WorkflowType added = new WorkflowType(this, type, options, keyWindow, instances, null);
         byClass.put(type, added);
         workflows.put(options.name(), added);
         waiting.builds().define(type, Definition.workflow(options.name(), options.version()));
@@ -171,7 +178,12 @@ public final class WorkflowCatalog implements WorkflowRegistry {
      * with the remedy.
      */
     public synchronized WorkflowType addJob(
-            WorkflowOptions options, ActivityOptions attempts, Class<?> bean, Method method, ActivityType.Body body) {
+            WorkflowOptions options,
+            @Nullable Duration keyWindow,
+            ActivityOptions attempts,
+            Class<?> bean,
+            Method method,
+            ActivityType.Body body) {
         String name = options.name();
         checkName("job", name, workflows.keySet());
         checkName("job", name, activities.keySet());
@@ -188,6 +200,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
                 this,
                 WorkflowCode.class,
                 options,
+                keyWindow,
                 replay -> replay.apply(code),
                 parameters.length == 0 ? Void.class : parameters[0]);
         activities.put(name, activity);
@@ -209,8 +222,19 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     @Override
     public <W extends WorkflowCode<?, ?>> void register(
             Class<W> type, WorkflowOptions options, Supplier<? extends W> instances) {
+        declare(type, options, null, instances);
+    }
+
+    @Override
+    public <W extends WorkflowCode<?, ?>> void register(
+            Class<W> type, WorkflowOptions options, Duration keyWindow, Supplier<? extends W> instances) {
+        declare(type, options, Objects.requireNonNull(keyWindow, "keyWindow"), instances);
+    }
+
+    private <W extends WorkflowCode<?, ?>> void declare(
+            Class<W> type, WorkflowOptions options, @Nullable Duration keyWindow, Supplier<? extends W> instances) {
         AtomicBoolean inspected = new AtomicBoolean();
-        add(type, options, replay -> {
+        add(type, options, keyWindow, replay -> {
             W code = instances.get();
             if (!inspected.get()) {
                 require(type).addCollaborators(CodeFingerprint.collaborators(code));

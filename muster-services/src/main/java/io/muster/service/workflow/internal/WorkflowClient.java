@@ -67,14 +67,15 @@ public final class WorkflowClient implements Workflows {
     @Override
     public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
             Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
-        return start(catalog.require(type), key, input, options);
+        return start(catalog.require(type), Names.check("workflow execution", key), input, options);
     }
 
-    /** Starts a workflow or a job. The caller must know that the values have its types. */
+    /** Starts a workflow or a job, with a new key for null. The caller must know that the values have its types. */
     public <O extends @Nullable Object> WorkflowHandle<O> start(
-            WorkflowType type, String key, @Nullable Object input, StartOptions options) {
+            WorkflowType type, @Nullable String key, @Nullable Object input, StartOptions options) {
         catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
-        return new Handle<>(type, key, starts.start(type, key, input, options));
+        String name = key != null ? key : starts.newKey();
+        return new Handle<>(type, name, starts.start(type, name, key == null, input, options));
     }
 
     @Override
@@ -480,6 +481,9 @@ public final class WorkflowClient implements Workflows {
             if (closed.info().state() != WorkflowState.COMPLETED) {
                 Fault fault = closed.fault();
                 throw new WorkflowFailedException(closed.info(), fault == null ? null : fault.recorded());
+            }
+            if (closed.evicted()) {
+                throw Refusals.evicted(closed.info());
             }
             return (O) workflow.result(closed.result());
         }

@@ -35,11 +35,18 @@ public interface WorkflowEngine {
      * @param info its description
      * @param result its encoded result, if it has completed
      * @param fault the exception that has failed it, or null
+     * @param evicted whether only its key, its id and its state are kept
      */
     record Snapshot(
             WorkflowInfo info,
             Bytes result,
-            @Added(level = 2) @Nullable Fault fault) {}
+            @Added(level = 2) @Nullable Fault fault,
+            @Added(level = 4) boolean evicted) {
+        /** Creates the snapshot of an execution that is kept. */
+        public Snapshot(WorkflowInfo info, Bytes result, @Nullable Fault fault) {
+            this(info, result, fault, false);
+        }
+    }
 
     /**
      * How an execution was started.
@@ -57,13 +64,19 @@ public interface WorkflowEngine {
      * @param signal a signal that a new execution has from its beginning, or null
      * @param order its position among the waiting work of a queue, as a time in microseconds
      * @param idempotencyKey makes a repetition return the first outcome whatever has happened since, or null
+     * @param generatedKey whether Muster has generated the key of the execution
      */
     record Launch(
             StartOptions options,
             SortedMap<String, String> context,
             @Nullable Message signal,
             long order,
-            @Nullable String idempotencyKey) {}
+            @Nullable String idempotencyKey,
+            boolean generatedKey) {
+        Launch withGeneratedKey(boolean generated) {
+            return new Launch(options, context, signal, order, idempotencyKey, generated);
+        }
+    }
 
     /**
      * A request, or the signal of a {@code signalWithStart}.

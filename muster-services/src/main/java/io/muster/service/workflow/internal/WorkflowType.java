@@ -10,6 +10,7 @@ import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -29,6 +30,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     private final Class<?> type;
     private final KnownSignals signals;
     private final boolean job;
+    private final long keyWindow;
     private final Set<Class<?>> collaborators = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Long fingerprint;
 
@@ -38,17 +40,20 @@ public final class WorkflowType implements RecordedArguments.Callee {
         Ending with(Function<WorkflowCode<?, ?>, Ending> replay) throws Exception;
     }
 
-    WorkflowType(WorkflowCatalog catalog, Class<?> type, WorkflowOptions options, Instances instances) {
-        this(catalog, type, options, instances, null);
-    }
-
     /** Creates the workflow of a job if the type of its argument is given. */
     WorkflowType(
             WorkflowCatalog catalog,
             Class<?> type,
             WorkflowOptions options,
+            @Nullable Duration keyWindow,
             Instances instances,
             @Nullable Type argument) {
+        if (keyWindow != null
+                && (keyWindow.compareTo(Duration.ofSeconds(1)) < 0
+                        || keyWindow.compareTo(Duration.ofDays(36_500)) > 0)) {
+            throw new IllegalArgumentException("keyWindow is " + keyWindow + ": use 1 second to 100 years");
+        }
+        this.keyWindow = keyWindow == null ? 0 : keyWindow.toMillis();
         Type[] types = argument != null
                 ? new Type[] {argument, Void.class}
                 : new TypeVariables(type).resolve(WorkflowCode.class.getTypeParameters());
@@ -76,6 +81,11 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     Instant now() {
         return catalog.monitor().host().clock().instant();
+    }
+
+    /** Returns the milliseconds for which the key of a closed execution stays taken, or 0 for the retention. */
+    public long keyWindow() {
+        return keyWindow;
     }
 
     /** Returns the stored name. */

@@ -27,7 +27,7 @@ class EffectTest {
     void theRowsOfTheFirstReleaseDecode() {
         var options = new StoredStart.Options(1, 2, 3, 4, CONTEXT, StartOptions.IfClosed.REFUSE, "q", "k", 5);
         assertStoredAs(
-                new Effect.Start("k", new StoredStart("w", 1, 2, true, VALUE, options, CONTEXT, 3)),
+                new Effect.Start("k", new StoredStart("w", 1, 2, true, VALUE, options, CONTEXT, 3, 0)),
                 "kqVTdGFydIKja2V5oWulc3RhcnSIpHR5cGWhd6d2ZXJzaW9uAalyZXRlbnRpb24Co2pvYsOlaW5wdXTEAQGnb3B0"
                         + "aW9uc4mlZGVsYXkBp3N0YXJ0QXQCqXRpbWVMaW1pdAOoZGVhZGxpbmUEqmF0dHJpYnV0ZXOBoXShYahpZkNsb3Nl"
                         + "ZKZSRUZVU0WlcXVldWWhcahxdWV1ZUtleaFrqHByaW9yaXR5Badjb250ZXh0gaF0oWGlb3JkZXID");

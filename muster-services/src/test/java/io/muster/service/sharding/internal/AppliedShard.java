@@ -1,5 +1,11 @@
 package io.muster.service.sharding.internal;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.service.internal.ServiceState;
+import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
 import io.muster.service.LogEntry;
 import java.util.List;
 
@@ -17,7 +23,42 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
 
     /** Raises the shard to the newest command level. */
     public void upgrade() {
-        state.apply(new ShardCommand.Upgrade(ShardState.LEVEL), LogEntry.at(0));
+        upgrade(ShardState.LEVEL);
+    }
+
+    /** Raises the shard to a command level. */
+    public void upgrade(int level) {
+        state.apply(new ShardCommand.Upgrade(level), LogEntry.at(0));
+    }
+
+    /** Lets a leader begin with a {@code muster.shard.max-bytes} and a {@code muster.workflow.when-full}. */
+    public void limit(long maxBytes, boolean keepsResults) {
+        state.apply(new ShardCommand.Begin(1, 1, maxBytes, keepsResults), LogEntry.at(0));
+    }
+
+    /** Counts an attempt at inherited work. */
+    public void attempt(String work) {
+        state.apply(new ShardCommand.Attempt(state.token(), work), LogEntry.at(0));
+    }
+
+    /** Returns the usage at a time of {@link LogEntry#at}. */
+    public ShardUsage usage(long limit, long millis) {
+        return state.usage(limit, LogEntry.at(millis).time().toEpochMilli());
+    }
+
+    /** Returns the number of rows in all tables. */
+    public long rows() {
+        return state.tables().rows();
+    }
+
+    /** Replaces the state by its snapshot, and checks that the digest and the size stay the same. */
+    public void reload() {
+        var handler = new ServiceState<>("shard", ShardCommand.class, ShardReply.class, state);
+        List<Object> before = List.of(handler.digest(), usage(1, 0));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        assertDoesNotThrow(() -> handler.save(snapshot));
+        handler.load(new ByteArrayInputStream(snapshot.toByteArray()));
+        assertEquals(before, List.of(handler.digest(), usage(1, 0)));
     }
 
     /** Applies the first entry after a recovery. */

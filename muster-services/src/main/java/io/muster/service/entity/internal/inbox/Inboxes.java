@@ -309,6 +309,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                 queue(id, message.call(), position, message.failures(), message.failure(), context);
             }
         }
+        states.tick(context);
         replies.tick(context.entry().time(), context.entry().recovery() * 1000 + context.keyWindow());
     }
 

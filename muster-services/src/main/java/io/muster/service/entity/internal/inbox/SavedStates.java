@@ -50,7 +50,7 @@ public final class SavedStates {
             return;
         }
         if (!context.full()) {
-            List.copyOf(barred.rows().keySet()).forEach(barred::remove);
+            unbar();
         } else if (before > 0) {
             int after = state == null ? before : state.size();
             Method method = new Method(call.to().type(), call.method());
@@ -62,6 +62,17 @@ public final class SavedStates {
                 barred.put(method, context.entry().time().toEpochMilli() + UNCHANGED_MILLIS);
             }
         }
+    }
+
+    /** Forgets what the methods have done in a full shard, once it has room again. */
+    void tick(PartContext<?> context) {
+        if (context.level() >= 4 && barred.size() > 0 && !context.full()) {
+            unbar();
+        }
+    }
+
+    private void unbar() {
+        List.copyOf(barred.rows().keySet()).forEach(barred::remove);
     }
 
     private long barredUntil(Method method) {

@@ -1,5 +1,6 @@
 package io.muster.service.job.internal.schedule;
 
+import io.muster.codec.Added;
 import io.muster.service.workflow.internal.StoredStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +28,20 @@ record Plan(
         long next,
         Progress.@Nullable Backfill backfill,
         @Nullable Code code) {
-    record Code(int version, long retention, String queue) {
+    record Code(
+            int version,
+            long retention,
+            String queue,
+            @Added(level = 4) long keyWindow) {
         /** Returns a start as this code declares it. A queue that the schedule has chosen stays. */
         StoredStart applyTo(ScheduleState.Definition definition) {
             StoredStart target = definition.target();
             return target.revised(
-                    version, retention, definition.ownQueue() ? target.options().queue() : queue, 0);
+                            version,
+                            retention,
+                            definition.ownQueue() ? target.options().queue() : queue,
+                            0)
+                    .withKeyWindow(keyWindow);
         }
     }
 }

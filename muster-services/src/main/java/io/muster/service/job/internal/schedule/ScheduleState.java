@@ -1,5 +1,6 @@
 package io.muster.service.job.internal.schedule;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
@@ -60,7 +61,13 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     record Definition(Times times, StoredStart target, boolean ownQueue, long anchor) {}
 
     /** A schedule without its argument. */
-    record Row(String name, Times times, long anchor, String target, Progress progress) {}
+    record Row(
+            String name,
+            Times times,
+            long anchor,
+            String target,
+            Progress progress,
+            @Added(level = 4) long bytes) {}
 
     /** The notice that a schedule needs a plan. */
     enum Notice {
@@ -235,7 +242,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 ? old.anchor()
                 : put.times().start() != 0 ? put.times().start() : now;
         boolean ownQueue = (put.target() == null && old != null) ? old.ownQueue() : put.ownQueue();
-        definitions.put(put.name(), new Definition(put.times(), target, ownQueue, anchor));
+        definitions.put(put.name(), new Definition(put.times(), target.atLevel(context.level()), ownQueue, anchor));
         long start = put.times().start();
         boolean startsNow = context.level() >= 4 && start <= now && now - start <= RECENT_START_MILLIS;
         long cursor = startsNow ? start - 1 : now;
@@ -276,8 +283,9 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             return;
         }
         Definition definition = definitions.require(plan.name());
-        StoredStart target =
-                plan.code() == null ? definition.target() : plan.code().applyTo(definition);
+        StoredStart target = plan.code() == null
+                ? definition.target()
+                : plan.code().applyTo(definition).atLevel(context.level());
         if (!target.equals(definition.target())) {
             definitions.put(
                     plan.name(),
@@ -357,7 +365,8 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                         definition.times(),
                         definition.anchor(),
                         definition.target().type(),
-                        progress.require(name));
+                        progress.require(name),
+                        weight(name, definition.target()));
     }
 
     List<Row> page(String prefix, String after, int max) {

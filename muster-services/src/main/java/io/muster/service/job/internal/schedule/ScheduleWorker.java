@@ -173,7 +173,8 @@ final class ScheduleWorker implements PartWorker {
                 : new Plan.Code(
                         type.options().version(),
                         type.options().retention().toMillis(),
-                        type.options().queue());
+                        type.options().queue(),
+                        type.keyWindow());
         StoredStart target = code == null ? due.definition().target() : code.applyTo(due.definition());
         Planner planner = new Planner(due.definition(), due.progress());
         Plan plan = planner.plan(due.name(), code);

@@ -44,6 +44,7 @@ public final class StoredScheduleClient implements StoredSchedules {
 
     private static final String FEATURE = "a stored schedule";
 
+    private static final int CORRECTION_BYTES = 1000;
     private static final ShardQuery<String, ScheduleState.Row> FIND =
             ShardQuery.of(ScheduleState.PART, "find", String.class, ScheduleState.Row.class, ScheduleState::row);
     private static final ShardQuery<Page, Rows> PAGE = ShardQuery.of(
@@ -144,15 +145,19 @@ public final class StoredScheduleClient implements StoredSchedules {
                 start.input(),
                 start.options(),
                 context,
-                0);
+                0,
+                start.keyWindow());
         try {
             checkRoom.accept(target, name);
         } catch (OverloadedException fullNow) {
             Driver.LOG.log(
                     Level.DEBUG, () -> "the occurrences of '" + name + "' would wait now: " + fullNow.getMessage());
         }
-        if (client.read(shard, Consistency.LOCAL, FIND, name) == null) {
-            client.checkRoom(shard, ScheduleState.weight(name, target));
+        ScheduleState.Row old = client.read(shard, Consistency.LOCAL, FIND, name);
+        long growth = ScheduleState.weight(name, target) - (old == null ? 0 : old.bytes());
+        // A full shard still takes a small correction. An older leader does not tell the present size.
+        if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
+            client.checkRoom(shard, growth);
         }
         return call(
                         name,

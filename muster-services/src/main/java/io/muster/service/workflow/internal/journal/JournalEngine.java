@@ -2,7 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
 import io.muster.Host;
-import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
@@ -50,11 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
 final class JournalEngine implements WorkflowEngine {
-    /** The room that a start or a signal needs besides its value. */
-    static final int ROW_BYTES = 1000;
-
-    /** A trim frees more than it must, so that the next starts need none. */
-    private static final int TRIM_BYTES = 64 << 10;
+    /** A waiting caller notices within this time that its execution is gone. */
+    private static final Duration RECHECK = Duration.ofSeconds(30);
 
     private final PartClient<JournalState, JournalCommand, JournalReply> client;
     private final WorkflowCatalog catalog;
@@ -91,6 +88,10 @@ final class JournalEngine implements WorkflowEngine {
 
     WorkflowTelemetry telemetry() {
         return telemetry;
+    }
+
+    JournalRoom room() {
+        return new JournalRoom(client);
     }
 
     Verifier verifier() {
@@ -130,7 +131,7 @@ final class JournalEngine implements WorkflowEngine {
         JournalReply reply = client.call(shard, command, options);
         return switch (reply.status()) {
             case OK, FULL -> reply;
-            case UNKNOWN -> throw Refusals.unknown(key.type(), key.key());
+            case UNKNOWN -> throw missing(key);
             case CLOSED -> throw Refusals.closed(key.type(), key.key());
             case REFUSED -> throw Refusals.unfit(key.type(), key.key(), String.valueOf(reply.reason()));
             case CONFLICT ->
@@ -140,22 +141,16 @@ final class JournalEngine implements WorkflowEngine {
         };
     }
 
-    void call(RunKey key, JournalCommand command) {
-        call(key, shard(key), command, client.options());
+    /** Returns the exception for an execution that its shard does not have, or has only the receipt of. */
+    ServiceException missing(RunKey key) {
+        return find(key.type(), key.key())
+                .filter(Snapshot::evicted)
+                .map(found -> Refusals.evicted(found.info()))
+                .orElseGet(() -> Refusals.unknown(key.type(), key.key()));
     }
 
-    /** Refuses new work in a full shard, after the journals of closed executions have been dropped. */
-    void makeRoom(ShardId shard, long bytes) {
-        try {
-            client.checkRoom(shard, bytes);
-        } catch (OverloadedException full) {
-            if (read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
-                client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
-            }
-            // This replica may be behind.
-            read(shard, Consistency.LINEARIZABLE, JournalQueries.DROPPABLE, true);
-            client.checkRoom(shard, bytes);
-        }
+    void call(RunKey key, JournalCommand command) {
+        call(key, shard(key), command, client.options());
     }
 
     @Override
@@ -195,12 +190,19 @@ final class JournalEngine implements WorkflowEngine {
     @Override
     public Snapshot await(String type, String name, Duration limit) throws InterruptedException {
         RunKey key = new RunKey(type, name);
-        Snapshot first = find(type, name).orElseThrow(() -> Refusals.unknown(type, name));
-        if (first.info().state().closed() || !limit.isPositive()) {
-            return first;
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, limit);
+        while (true) {
+            Snapshot found = find(type, name).orElseThrow(() -> Refusals.unknown(type, name));
+            Duration left = Waits.left(host, deadline);
+            if (found.info().state().closed() || !left.isPositive()) {
+                return found;
+            }
+            Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, Waits.min(left, RECHECK));
+            if (closed.isPresent()) {
+                return closed.get();
+            }
         }
-        Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, limit);
-        return closed.or(() -> find(type, name)).orElseThrow(() -> Refusals.unknown(type, name));
     }
 
     /** Every state of the run lies within the application's call, so even a lagging replica answers linearizably. */
@@ -221,7 +223,7 @@ final class JournalEngine implements WorkflowEngine {
         RunKey key = new RunKey(type, name);
         JournalQueries.History history = read(shard(key), Consistency.LINEARIZABLE, JournalQueries.HISTORY, key);
         if (history == null) {
-            throw Refusals.unknown(type, name);
+            throw missing(key);
         }
         return List.copyOf(history.entries());
     }
@@ -269,7 +271,7 @@ final class JournalEngine implements WorkflowEngine {
             if (room.unread() >= JournalTables.SIGNALS_MAX) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
-            makeRoom(shard, value.size() + ROW_BYTES);
+            room().require(shard, value.size() + JournalRoom.ROW_BYTES);
         }
         return room;
     }
@@ -323,7 +325,7 @@ final class JournalEngine implements WorkflowEngine {
     private <A, T> T require(RunKey key, ShardQuery<A, T> query, A argument) {
         T found = read(shard(key), Consistency.LINEARIZABLE, query, argument);
         if (found == null) {
-            throw Refusals.unknown(key.type(), key.key());
+            throw missing(key);
         }
         return found;
     }

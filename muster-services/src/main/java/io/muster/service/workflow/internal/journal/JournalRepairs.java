@@ -120,7 +120,7 @@ final class JournalRepairs {
             client.requireLevel2(engine.shard(root), "retry");
             JournalTables.Copy copy = read(root);
             if (copy == null) {
-                throw Refusals.unknown(root.type(), root.key());
+                throw engine.missing(root);
             }
             String refusal = RetryPlan.refusal(copy, slot);
             if (refusal != null) {

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +138,7 @@ final class JournalStarter {
         ShardId shard = engine.shard(key);
         sensitive.reportTo(shard);
         try {
-            engine.makeRoom(shard, start.input().size() + JournalEngine.ROW_BYTES);
+            engine.room().forStart(shard, Set.of(start.type()), start.input().size() + JournalRoom.ROW_BYTES);
             if (!start.options().queue().isEmpty()) {
                 queues.checkRoom(start.options().queue(), waitsAtOnce(start) ? 1 : 0);
             }
@@ -156,7 +158,11 @@ final class JournalStarter {
     static JournalCommand.Start command(RunKey key, StoredStart start, JournalCommand.@Nullable Launch launch) {
         long hash = ByteBuffer.wrap(Payloads.sha256(start.input().array())).getLong();
         return new JournalCommand.Start(
-                key, new Origin.Spec(start.version(), start.retention(), start.input()), hash, null, launch);
+                key,
+                new Origin.Spec(start.version(), start.retention(), start.input(), start.keyWindow()),
+                hash,
+                null,
+                launch);
     }
 
     private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
@@ -271,12 +277,17 @@ final class JournalStarter {
         batches.forEach((shard, ofShard) -> {
             client.requireLevel2(shard, starts.getFirst().job() ? "a job" : "startAll");
             sensitive.reportTo(shard);
-            engine.makeRoom(
-                    shard,
-                    ofShard.stream()
-                            .flatMap(batch -> batch.starts.stream())
-                            .mapToLong(start -> start.spec().input().size() + JournalEngine.ROW_BYTES)
-                            .sum());
+            engine.room()
+                    .forStart(
+                            shard,
+                            ofShard.stream()
+                                    .flatMap(batch -> batch.starts.stream())
+                                    .map(start -> start.key().type())
+                                    .collect(Collectors.toSet()),
+                            ofShard.stream()
+                                    .flatMap(batch -> batch.starts.stream())
+                                    .mapToLong(start -> start.spec().input().size() + JournalRoom.ROW_BYTES)
+                                    .sum());
         });
         Map<String, Integer> waiting = new TreeMap<>();
         starts.forEach(start -> waiting.merge(start.options().queue(), waitsAtOnce(start) ? 1 : 0, Integer::sum));

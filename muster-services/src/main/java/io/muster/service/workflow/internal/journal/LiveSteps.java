@@ -294,6 +294,10 @@ final class LiveSteps extends ReplaySteps {
 
     @Override
     void add(JournalCommand.Progress step) {
+        String lacking = worker.engine().room().lacking(execution, step);
+        if (lacking != null && !writer.beginsCompensations()) {
+            throw stall(lacking);
+        }
         handOverValues();
         startUnstarted();
         write(step);

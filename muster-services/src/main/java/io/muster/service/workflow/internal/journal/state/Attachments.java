@@ -231,6 +231,16 @@ public final class Attachments {
         requests(key).forEach(request -> requests.remove(new RequestKey(key, request.id())));
     }
 
+    /** Removes the rows that restarts below command level 4 have left behind. */
+    void removeOrphans(JournalTables tables) {
+        List.copyOf(annexes.rows().keySet()).stream()
+                .filter(key -> tables.executions.find(key) == null)
+                .forEach(annexes::remove);
+        List.copyOf(checkpointKeys).stream()
+                .filter(key -> tables.keyOf(key.serial()) == null)
+                .forEach(checkpoints::remove);
+    }
+
     void restore(RunKey key, long serial, Kept kept) {
         kept.forRetry().former().forEach(step -> former.put(key, step));
         kept.forRetry().checkpoints().forEach((slot, beat) -> checkpoints.put(new Slot.Key(serial, slot), beat));

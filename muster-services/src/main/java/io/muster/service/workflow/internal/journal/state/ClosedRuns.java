@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +33,15 @@ import org.jspecify.annotations.Nullable;
  * and its journal, is on the heap or in the node's store. Digest, snapshot and weight do not depend on which.
  */
 public final class ClosedRuns extends Rows {
-    /** The heap bytes of an {@link Entry} with its key and its two tree nodes, without the characters of the key. */
-    private static final int INDEX_BYTES = 220;
-
-    /** The heap bytes of its item in the search index. Command level 1 does not count them. */
-    private static final int LISTING_BYTES = 80;
-
     private static final TypeCodec<Row> ROWS = ServiceCodecs.of(Row.class);
     private static final TypeCodec<JournalTables.Copy> BODIES = ServiceCodecs.of(JournalTables.Copy.class);
-    private static final Comparator<Entry> BY_EXPIRY =
-            Comparator.comparingLong(Entry::expires).thenComparing(Entry::key);
-
     private final ClosedStore store;
     private final String group;
     private final Counter allowance;
     private final SearchIndex search;
-    private final Map<WorkflowState, TreeMap<RunKey, Entry>> byState = new EnumMap<>(WorkflowState.class);
-    private final TreeSet<Entry> withJournal = new TreeSet<>(BY_EXPIRY);
-    private final TreeSet<Entry> withoutJournal = new TreeSet<>(BY_EXPIRY);
+    private final Map<WorkflowState, TreeMap<RunKey, ClosedEntry>> byState = new EnumMap<>(WorkflowState.class);
+    private final TreeMap<ClosedEntry.Lane, TreeSet<ClosedEntry>> lanes = new TreeMap<>(ClosedEntry.Lane.ORDER);
+    final ClosedSizes sizes = new ClosedSizes();
 
     /** The captures that may still be written. Weak, because the node may drop one without writing it. */
     private final List<Reference<Capture>> captures = new ArrayList<>();
@@ -59,8 +50,7 @@ public final class ClosedRuns extends Rows {
     private final ArrayDeque<Long> unfreed = new ArrayDeque<>();
 
     private long digest;
-    private long indexBytes;
-    private long bodyBytes;
+    private int size;
 
     /** The stored form of an execution; {@code journal} tells that its body has steps or details to drop. */
     record Row(
@@ -69,27 +59,16 @@ public final class ClosedRuns extends Rows {
             long expires,
             boolean journal,
             Bytes body,
-            @Added(level = 2) @Nullable Listing listing) {}
+            @Added(level = 2) @Nullable Listing listing,
+            @Added(level = 4) @Nullable Terms terms,
+            @Added(level = 4) int slimSize) {}
 
     /** What searches need of an execution, so that loading a snapshot decodes no body. */
     record Listing(long started, SortedMap<String, String> attributes) {}
 
-    /** What the heap holds of a row: {@code body} is null if the body is the blob. */
-    private record Entry(
-            RunKey key,
-            WorkflowState state,
-            long expires,
-            boolean journal,
-            long digest,
-            int size,
-            @Nullable Bytes body,
-            long blob,
-            SearchIndex.Item item,
-            boolean listed) {}
-
     /** The rows of a snapshot, until they have been written. */
     private static final class Capture {
-        volatile @Nullable List<Entry> entries;
+        volatile @Nullable List<ClosedEntry> entries;
     }
 
     /** The allowance is the replicated number of body bytes that do not count against the shard's limit. */
@@ -102,27 +81,28 @@ public final class ClosedRuns extends Rows {
 
     @Override
     public int size() {
-        return withJournal.size() + withoutJournal.size();
+        return size;
     }
 
     long weight() {
-        return indexBytes + Math.max(0, bodyBytes - allowance.value());
+        return sizes.weight(allowance.value());
     }
 
     /** Returns the encoded size of all closed executions. */
     public long bodyBytes() {
-        return bodyBytes;
+        return sizes.bodyBytes();
     }
 
     /** Queries run on many threads at once, so this adds no set. */
     NavigableSet<RunKey> inState(WorkflowState state) {
-        TreeMap<RunKey, Entry> entries = byState.get(state);
+        TreeMap<RunKey, ClosedEntry> entries = byState.get(state);
         return entries != null ? entries.navigableKeySet() : Collections.emptyNavigableSet();
     }
 
-    private @Nullable Entry entry(RunKey key) {
-        for (TreeMap<RunKey, Entry> entries : byState.values()) {
-            Entry entry = entries.get(key);
+    @Nullable
+    ClosedEntry entry(RunKey key) {
+        for (TreeMap<RunKey, ClosedEntry> entries : byState.values()) {
+            ClosedEntry entry = entries.get(key);
             if (entry != null) {
                 return entry;
             }
@@ -135,16 +115,16 @@ public final class ClosedRuns extends Rows {
     }
 
     JournalTables.@Nullable Copy find(RunKey key) {
-        Entry entry = entry(key);
+        ClosedEntry entry = entry(key);
         return entry == null ? null : copy(entry);
     }
 
-    private JournalTables.Copy copy(Entry entry) {
+    JournalTables.Copy copy(ClosedEntry entry) {
         return Objects.requireNonNull(BODIES.decode(row(entry).body().array()));
     }
 
     /** The store has no checksums, and a damaged value must reach neither a caller nor a snapshot. */
-    private Row row(Entry entry) {
+    private Row row(ClosedEntry entry) {
         Bytes body = entry.body() != null
                 ? entry.body()
                 : Bytes.of(store.<byte[]>call(blobs -> blobs.get(group, entry.blob())));
@@ -152,11 +132,13 @@ public final class ClosedRuns extends Rows {
                 entry.key(),
                 entry.state(),
                 entry.expires(),
-                entry.journal(),
+                entry.lane().journal(),
                 body,
                 entry.listed()
                         ? new Listing(entry.item().started(), entry.item().attributes())
-                        : null);
+                        : null,
+                entry.lane().terms(),
+                entry.slimSize());
         if (entry.body() == null && ROWS.digest(row) != entry.digest()) {
             store.distrust();
             throw new IllegalStateException("the store has a damaged copy of workflow " + entry.key()
@@ -165,8 +147,18 @@ public final class ClosedRuns extends Rows {
         return row;
     }
 
-    /** Adds an execution; {@code listed} is false for the form of command level 1. */
-    void add(RunKey key, JournalTables.Copy copy, boolean listed) {
+    /** Adds an execution in the form of a command level. */
+    void add(RunKey key, JournalTables.Copy copy, int level) {
+        add(key, copy, level >= 2, level >= 4 ? Terms.of(key, copy.execution(), false) : null);
+    }
+
+    /** Gives an execution another body and other terms. */
+    void replace(ClosedEntry entry, JournalTables.Copy copy, @Nullable Terms terms) {
+        remove(entry);
+        add(entry.key(), copy, entry.listed(), terms);
+    }
+
+    private void add(RunKey key, JournalTables.Copy copy, boolean listed, @Nullable Terms terms) {
         Execution run = copy.execution();
         long expires = run.updated() + run.origin().spec().retention();
         Bytes body;
@@ -177,13 +169,24 @@ public final class ClosedRuns extends Rows {
                 throw tooLarge;
             }
             // Command level 1 puts no bound on the results of parallel steps, and an exception would halt the replica.
-            add(key, new JournalTables.Copy(run.withoutDetails(), Map.of(), null), listed);
+            add(key, copy.withoutJournal(), listed, terms);
             return;
         }
         boolean droppable = !copy.slots().isEmpty() || run.hasDetails() || copy.attached() != null;
+        boolean slims = droppable && terms != null && terms.rank() != Terms.Rank.FAILURE;
+        int slimSize = slims ? BODIES.encode(copy.withoutJournal()).length : 0;
         Listing listing =
                 new Listing(run.origin().started(), run.extras().given().attributes());
-        add(new Row(key, run.state(), expires, droppable, body, listed ? listing : null), listing);
+        add(new Row(key, run.state(), expires, droppable, body, listed ? listing : null, terms, slimSize), listing);
+    }
+
+    /** Returns the lane of a row. The entries of a lane share one object. */
+    private ClosedEntry.Lane lane(Row row) {
+        Terms.Rank assumed = row.state() == WorkflowState.FAILED ? Terms.Rank.FAILURE : Terms.Rank.KEYED;
+        var lane = new ClosedEntry.Lane(
+                row.journal(), row.terms() == null ? assumed : row.terms().rank(), row.terms());
+        TreeSet<ClosedEntry> entries = lanes.get(lane);
+        return entries == null ? lane : entries.first().lane();
     }
 
     private void add(Row row, Listing listing) {
@@ -191,13 +194,14 @@ public final class ClosedRuns extends Rows {
         RunKey key = new RunKey(row.key().type().intern(), row.key().key());
         boolean onDisk = store.onDisk();
         long rowDigest = ROWS.digest(row);
-        Entry entry = new Entry(
+        ClosedEntry entry = new ClosedEntry(
                 key,
                 row.state(),
                 row.expires(),
-                row.journal(),
+                lane(row),
                 rowDigest,
                 row.body().size(),
+                row.slimSize(),
                 onDisk ? null : row.body(),
                 onDisk
                         ? store.<Long>call(blobs ->
@@ -210,7 +214,8 @@ public final class ClosedRuns extends Rows {
                 row.listing() != null);
         search.add(entry.item(), entry.state());
         byState.computeIfAbsent(row.state(), state -> new TreeMap<>()).put(key, entry);
-        (entry.journal() ? withJournal : withoutJournal).add(entry);
+        lanes.computeIfAbsent(entry.lane(), lane -> new TreeSet<>(ClosedEntry.BY_EXPIRY))
+                .add(entry);
         count(entry, 1);
     }
 
@@ -218,10 +223,11 @@ public final class ClosedRuns extends Rows {
         remove(Objects.requireNonNull(entry(key)));
     }
 
-    private void remove(Entry entry) {
+    void remove(ClosedEntry entry) {
         search.remove(entry.item(), entry.state());
         Objects.requireNonNull(byState.get(entry.state())).remove(entry.key());
-        (entry.journal() ? withJournal : withoutJournal).remove(entry);
+        lanes.computeIfPresent(
+                entry.lane(), (lane, entries) -> entries.remove(entry) && entries.isEmpty() ? null : entries);
         count(entry, -1);
         if (entry.body() == null) {
             unfreed.add(entry.blob());
@@ -229,16 +235,10 @@ public final class ClosedRuns extends Rows {
         }
     }
 
-    private void count(Entry entry, int sign) {
+    private void count(ClosedEntry entry, int sign) {
         digest += sign * entry.digest();
-        indexBytes += (long) sign
-                * (INDEX_BYTES
-                        + entry.key().key().length()
-                        + (entry.listed()
-                                ? LISTING_BYTES
-                                        + SearchIndex.weight(entry.item().attributes())
-                                : 0));
-        bodyBytes += (long) sign * entry.size();
+        size += sign;
+        sizes.count(entry, sign);
     }
 
     private void freeUnneeded() {
@@ -255,41 +255,38 @@ public final class ClosedRuns extends Rows {
         return !captures.isEmpty();
     }
 
-    /** Returns whether dropping a journal would lower the weight. */
+    /** Returns whether smaller bodies would lower the weight. */
+    boolean bodiesCount() {
+        return sizes.bodyBytes() > allowance.value();
+    }
+
+    /** Returns whether dropping a journal would lower the weight, below command level 4. */
     boolean droppable() {
-        return !withJournal.isEmpty() && bodyBytes > allowance.value();
+        return bodiesCount() && !lanes.isEmpty() && lanes.lastKey().journal();
     }
 
-    /** Drops the journal that would expire first, and returns the freed bytes. */
+    /** Drops the journal that would expire first, and returns the freed bytes. Below command level 4. */
     long dropJournal() {
-        Entry entry = withJournal.first();
-        long before = bodyBytes;
-        Execution run = copy(entry).execution();
-        remove(entry);
-        add(entry.key(), new JournalTables.Copy(run.withoutDetails(), Map.of(), null), entry.listed());
-        return before - bodyBytes;
+        ClosedEntry entry = Objects.requireNonNull(first(ClosedEntry.Lane::journal, ClosedEntry.BY_EXPIRY));
+        long before = bodyBytes();
+        replace(entry, copy(entry).withoutJournal(), null);
+        return before - bodyBytes();
     }
 
-    private @Nullable Entry firstToExpire() {
-        Entry one = withJournal.isEmpty() ? null : withJournal.first();
-        Entry other = withoutJournal.isEmpty() ? null : withoutJournal.first();
-        return one == null || (other != null && BY_EXPIRY.compare(other, one) < 0) ? other : one;
-    }
-
-    OptionalLong nextExpiry() {
-        Entry first = firstToExpire();
-        return first == null ? OptionalLong.empty() : OptionalLong.of(first.expires());
-    }
-
-    /** Removes at most {@code max} executions whose retention has ended. */
-    void expire(long now, int max) {
-        for (int i = 0; i < max; i++) {
-            Entry first = firstToExpire();
-            if (first == null || first.expires() > now) {
-                return;
-            }
-            remove(first);
+    /** Returns the least of the executions that are first in some lanes, or null. */
+    @Nullable
+    ClosedEntry first(Predicate<ClosedEntry.Lane> wanted, Comparator<ClosedEntry> order) {
+        ClosedEntry least = null;
+        for (Map.Entry<ClosedEntry.Lane, TreeSet<ClosedEntry>> lane : lanes.entrySet()) {
+            ClosedEntry first = wanted.test(lane.getKey()) ? lane.getValue().first() : null;
+            least = first != null && (least == null || order.compare(first, least) < 0) ? first : least;
         }
+        return least;
+    }
+
+    @Nullable
+    ClosedEntry firstToExpire() {
+        return first(lane -> true, ClosedEntry.BY_EXPIRY);
     }
 
     @Override
@@ -297,10 +294,9 @@ public final class ClosedRuns extends Rows {
         return digest;
     }
 
-    private List<Entry> all() {
-        List<Entry> all = new ArrayList<>(size());
-        withoutJournal.forEach(all::add);
-        withJournal.forEach(all::add);
+    private List<ClosedEntry> all() {
+        List<ClosedEntry> all = new ArrayList<>(size());
+        lanes.values().forEach(all::addAll);
         return all;
     }
 
@@ -316,7 +312,7 @@ public final class ClosedRuns extends Rows {
         captures.add(new WeakReference<>(capture));
         return out -> {
             try {
-                List<Entry> entries = Objects.requireNonNull(capture.entries, "a capture is written once");
+                List<ClosedEntry> entries = Objects.requireNonNull(capture.entries, "a capture is written once");
                 out.array(entries.size());
                 entries.forEach(entry -> ROWS.write(out, row(entry)));
                 out.end();

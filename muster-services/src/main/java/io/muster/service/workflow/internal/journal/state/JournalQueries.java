@@ -82,7 +82,7 @@ public final class JournalQueries {
             "closed",
             RunKey.class,
             WorkflowEngine.Snapshot.class,
-            (tables, key) -> tables.closed.contains(key) ? tables.snapshot(key) : null);
+            (tables, key) -> tables.executions.find(key) == null ? tables.snapshot(key) : null);
 
     public static final ShardQuery<RunKey, JournalTables.Copy> COPY =
             of("copy", RunKey.class, JournalTables.Copy.class, JournalTables::copy);
@@ -114,6 +114,10 @@ public final class JournalQueries {
     public static final ShardQuery<SignalTo, SignalRoom> SIGNAL_ROOM =
             of("signal-room", SignalTo.class, SignalRoom.class, (tables, signal) -> {
                 Execution run = tables.find(signal.key());
+                Receipt receipt = run == null ? tables.receipts.find(signal.key()) : null;
+                if (receipt != null) {
+                    return new SignalRoom(receipt.runId(), false, 0, null);
+                }
                 return run == null
                         ? null
                         : new SignalRoom(

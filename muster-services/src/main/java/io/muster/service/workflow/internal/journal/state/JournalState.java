@@ -5,16 +5,15 @@ import io.muster.service.internal.Timers;
 import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.queue.internal.Grant;
 import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.sharding.internal.FinishedWork;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -37,9 +36,11 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
             Stream.of(WorkflowState.values()).filter(state -> !state.closed()).toList();
 
     private final JournalTables tables;
+    private final Eviction eviction;
 
     private JournalState(PartTables declared, ClosedStore store) {
         tables = new JournalTables(declared, store);
+        eviction = new Eviction(tables);
     }
 
     /** Returns the part of a node's shards that has the workflows. */
@@ -51,6 +52,16 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     /** Returns the tables. Only apply may change them. */
     public JournalTables tables() {
         return tables;
+    }
+
+    @Override
+    public FinishedWork finished() {
+        return eviction;
+    }
+
+    @Override
+    public void reachedLevel4() {
+        tables.attachments.removeOrphans(tables);
     }
 
     @Override
@@ -84,20 +95,26 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                     case JournalCommand.Explain explain -> explain(explain);
                     case JournalCommand.ContinueChild child -> continueChild(child, context);
                     case JournalCommand.Turn turn -> turn(turn, context);
-                    case JournalCommand.CancelOnce cancel -> change(cancel.key(), context, Transition::cancelOnce);
+                    case JournalCommand.CancelOnce cancel -> {
+                        eviction.keepForParent(cancel.key());
+                        yield change(cancel.key(), context, Transition::cancelOnce);
+                    }
                     case JournalCommand.Restart restart -> restart(restart, context);
                     case JournalCommand.Delete delete -> delete(delete.key());
                     case JournalCommand.Mask mask -> {
                         tables.attachments.addSensitive(mask.fields());
                         yield JournalReply.OK;
                     }
-                    case JournalCommand.Trim trim -> trim(trim.bytes());
+                    case JournalCommand.Trim trim -> trim(context.level() < 4 ? trim.bytes() : 0);
                     case JournalCommand.Allow allow -> {
                         tables.allowance.set(allow.bytes());
                         yield JournalReply.OK;
                     }
                 };
-        for (int i = 0; i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full(); i++) {
+        // From command level 4 on, the shard evicts after the commands of all parts.
+        for (int i = 0;
+                context.level() < 4 && i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full();
+                i++) {
             tables.closed.dropJournal();
         }
         return reply;
@@ -111,7 +128,9 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     private JournalReply edit(@Nullable RunKey key, PartContext<JournalCommand> context, Consumer<RunEdit> change) {
         Execution run = key == null ? null : tables.executions.find(key);
         if (key == null || run == null) {
-            return key != null && tables.closed.contains(key) ? JournalReply.CLOSED : JournalReply.UNKNOWN;
+            return key != null && (tables.closed.contains(key) || tables.receipts.find(key) != null)
+                    ? JournalReply.CLOSED
+                    : JournalReply.UNKNOWN;
         }
         // The stored key, so that the indexes do not keep a copy from each command.
         RunEdit edit = new RunEdit(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
@@ -187,19 +206,19 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         JournalTables.Copy copy = tables.closed.find(explain.key());
         if (copy != null && copy.execution().updated() == explain.updated() && !RetryPlan.lacksJournal(copy)) {
             tables.closed.delete(explain.key());
-            tables.closed.add(explain.key(), copy.explained(explain), true);
+            tables.closed.add(explain.key(), copy.explained(explain), 4);
         }
         return JournalReply.OK;
     }
 
     private JournalReply continueChild(JournalCommand.ContinueChild call, PartContext<JournalCommand> context) {
         JournalTables.Copy copy = tables.copy(call.key());
-        if (copy == null || !isChild(call.key(), copy.execution(), 0)) {
+        if (copy == null || !Receipt.of(copy.execution()).isChild(call.key(), 0)) {
             fail(call.parent(), "workflow " + call.key() + " " + RetryPlan.CHILD_GONE, context);
             return JournalReply.OK;
         }
         Execution child = copy.execution();
-        boolean otherInput = !isChild(call.key(), child, call.inputHash());
+        boolean otherInput = !Receipt.of(child).isChild(call.key(), call.inputHash());
         if (!otherInput && (!child.state().closed() || child.state() == WorkflowState.COMPLETED)) {
             return findChild(new JournalCommand.FindChild(call.key(), call.parent(), call.inputHash(), false), context);
         }
@@ -250,6 +269,9 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     private JournalReply delete(RunKey key) {
+        if (tables.receipts.remove(key)) {
+            return JournalReply.OK;
+        }
         if (!tables.closed.contains(key)) {
             return tables.executions.find(key) == null
                     ? JournalReply.UNKNOWN
@@ -260,73 +282,49 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
-        Execution existing = tables.find(start.key());
+        TakenKey taken = TakenKey.find(tables, start);
+        if (taken == null) {
+            return create(start, context);
+        }
         Origin.Parent parent = start.parent();
-        if (existing != null && parent != null) {
-            if (context.level() >= 2 && isChild(start.key(), existing, start.inputHash())) {
+        if (parent != null) {
+            if (context.level() >= 2 && taken.owner().isChild(start.key(), start.inputHash())) {
                 // A recovery has rewound the parent.
                 return findChild(new JournalCommand.FindChild(start.key(), parent, start.inputHash(), false), context);
             }
             fail(parent, "another execution has the key " + start.key(), context);
         }
-        JournalReply reply = existing == null ? null : replyOfExisting(start, existing);
-        if (existing != null && reply != null) {
-            ScheduleRef schedule =
-                    start.launch() == null ? null : start.launch().given().schedule();
-            if (schedule != null
-                    && (existing.state().closed()
-                            || !schedule.equals(existing.extras().given().schedule()))) {
-                // No later end of that execution would tell the schedule.
-                schedule.ended(start.key().key(), context);
-            }
-            return reply;
+        JournalReply reply = taken.reply(start);
+        if (reply == null) {
+            delete(start.key());
+            return create(start, context);
         }
-        if (existing != null) {
-            tables.closed.delete(start.key());
+        ScheduleRef schedule =
+                start.launch() == null ? null : start.launch().given().schedule();
+        if (schedule != null && (taken.owner().state().closed() || !schedule.equals(taken.schedule()))) {
+            // No later end of that execution would tell the schedule.
+            schedule.ended(start.key().key(), context);
         }
-        return create(start, context);
-    }
-
-    /** Returns the reply to a start whose key is taken, or null if the start replaces that execution. */
-    private static @Nullable JournalReply replyOfExisting(JournalCommand.Start start, Execution existing) {
-        JournalReply found =
-                new JournalReply(JournalReply.Status.OK, existing.origin().runId(), false, null);
-        JournalCommand.Launch launch = start.launch();
-        boolean signals = launch != null && launch.signal() != null;
-        if (launch != null && existing.state().closed()) {
-            String signalKey = launch.given().firstSignalKey();
-            if (!signalKey.isEmpty()
-                    && signalKey.equals(existing.extras().given().firstSignalKey())) {
-                return found;
-            }
-            boolean completed = existing.state() == WorkflowState.COMPLETED;
-            if (launch.ifClosed() == StartOptions.IfClosed.REPLACE
-                    || (launch.ifClosed() == StartOptions.IfClosed.REPLACE_UNLESS_COMPLETED && !completed)) {
-                return null;
-            }
-            if (signals || launch.ifClosed() == StartOptions.IfClosed.REFUSE) {
-                return JournalReply.CLOSED;
-            }
-            // Applications move a job to another time by cancelling it and enqueuing it again.
-            if (launch.given().isJob()
-                    && launch.given().schedule() == null
-                    && !completed
-                    && existing.state() != WorkflowState.FAILED) {
-                return null;
-            }
-        }
-        return signals || existing.origin().inputHash() == start.inputHash() ? found : JournalReply.CONFLICT;
+        return reply;
     }
 
     private JournalReply create(JournalCommand.Start start, PartContext<JournalCommand> context) {
         Origin.Parent parent = start.parent();
         JournalCommand.Launch launch = start.launch();
         // A child that starts again after a restore keeps the keys of its SQL steps.
-        UUID runId = parent == null ? context.entry().nextUuid() : childRunId(start.key());
+        UUID runId = parent == null ? context.entry().nextUuid() : start.key().childRunId();
         long now = context.entry().time().toEpochMilli();
         long begun = launch == null ? now : Math.max(now + launch.delay(), launch.notBefore());
         Origin origin = new Origin(
-                tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, begun, context.token(), parent);
+                tables.serials.next(),
+                runId,
+                0,
+                start.spec().atLevel(context.level()),
+                start.inputHash(),
+                now,
+                begun,
+                context.token(),
+                parent);
         Extras.Given given = launch == null
                 ? Extras.Given.NONE
                 : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());
@@ -340,16 +338,6 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         return new JournalReply(JournalReply.Status.OK, runId, context.level() >= 2, null);
     }
 
-    private static UUID childRunId(RunKey key) {
-        return UUID.nameUUIDFromBytes(key.key().getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Returns whether a parent has started an execution with this input. A hash of 0 is not known. */
-    private static boolean isChild(RunKey key, Execution run, long inputHash) {
-        long known = run.origin().inputHash();
-        return run.origin().runId().equals(childRunId(key)) && (known == 0 || inputHash == 0 || known == inputHash);
-    }
-
     private static void fail(Origin.Parent parent, String reason, PartContext<JournalCommand> context) {
         Fault why = new Fault(WorkflowState.FAILED.name(), reason);
         context.send(
@@ -358,8 +346,11 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     private JournalReply findChild(JournalCommand.FindChild find, PartContext<JournalCommand> context) {
         Execution child = tables.find(find.key());
-        if (child == null || !isChild(find.key(), child, find.inputHash())) {
-            fail(find.parent(), "MUSTER-0899 a recovery of the cluster has lost workflow " + find.key(), context);
+        if (child == null || !Receipt.of(child).isChild(find.key(), find.inputHash())) {
+            String lost = tables.receipts.find(find.key()) == null
+                    ? "a recovery of the cluster has lost workflow "
+                    : "a full shard has evicted the result of workflow ";
+            fail(find.parent(), "MUSTER-0899 " + lost + find.key(), context);
         } else if (child.state().closed()) {
             context.send(find.parent().shard(), child.endFor(find.parent(), find.key(), true));
         } else {
@@ -406,7 +397,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     public void tick(PartContext<JournalCommand> context) {
         for (Slot.Key timer : tables.timers.takeDue(context.entry().time(), Timers.PER_TICK)) {
             if (timer.equals(JournalTables.RETENTION)) {
-                tables.closed.expire(context.entry().time().toEpochMilli(), Timers.PER_TICK);
+                eviction.expire(context.entry().time().toEpochMilli(), Timers.PER_TICK);
                 tables.scheduleExpiry();
             } else {
                 change(tables.keyOf(timer.serial()), context, run -> run.fire(timer.slot()));

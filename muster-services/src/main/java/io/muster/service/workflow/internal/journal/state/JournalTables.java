@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,6 +65,11 @@ public final class JournalTables {
 
     public final ClosedRuns closed;
     public final Counter allowance;
+    final Receipts receipts = new Receipts();
+
+    /** The log time at which the last evicted execution would have expired. */
+    final Counter evictedUntil;
+
     public final Table<Slot.Key, Slot> slots;
     final Table<SignalKey, Signal> signals;
     final Timers<Slot.Key> timers;
@@ -94,6 +98,11 @@ public final class JournalTables {
                     attached);
         }
 
+        /** Returns what a full shard keeps of a closed execution at first. */
+        Copy withoutJournal() {
+            return new Copy(execution.withoutDetails(), Map.of(), null);
+        }
+
         /** Returns the attachments, or {@link Attachments.Kept#NONE}. */
         public Attachments.Kept kept() {
             return attached == null ? Attachments.Kept.NONE : attached;
@@ -106,6 +115,8 @@ public final class JournalTables {
         attachments = new Attachments(tables);
         tickets = new TicketTable(tables);
         tables.add("closed", closed, closed::weight);
+        tables.add("receipts", receipts, receipts::weight);
+        evictedUntil = tables.counter("evicted-until");
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
         slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight() + row.detailWeight());
         signals = tables.table(
@@ -201,15 +212,16 @@ public final class JournalTables {
     }
 
     /** Moves an execution that has ended, with its journal, to the closed ones. */
-    void close(RunKey key, Execution run, List<Signal> unread, boolean atLevel2) {
-        Copy copy = withJournal(run, atLevel2 ? attachments.kept(key, run.serial(), unread) : null);
-        if (copy.attached() != null) {
+    void close(RunKey key, Execution run, List<Signal> unread, int level) {
+        Copy copy = withJournal(run, level >= 2 ? attachments.kept(key, run.serial(), unread) : null);
+        // A restart before the first step leaves an empty annex, which the copy does not show.
+        if (copy.attached() != null || level >= 4) {
             attachments.remove(key);
             attachments.removeCheckpoints(run.serial());
         }
         copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
         executions.remove(key);
-        closed.add(key, copy, atLevel2);
+        closed.add(key, copy, level);
         scheduleExpiry();
     }
 
@@ -223,9 +235,10 @@ public final class JournalTables {
     }
 
     void scheduleExpiry() {
-        OptionalLong next = closed.nextExpiry();
-        if (next.isPresent()) {
-            Instant time = Instant.ofEpochMilli(next.getAsLong());
+        ClosedEntry first = closed.firstToExpire();
+        long next = Math.min(first == null ? Long.MAX_VALUE : first.expires(), receipts.nextExpiry());
+        if (next != Long.MAX_VALUE) {
+            Instant time = Instant.ofEpochMilli(next);
             if (timers.due(RETENTION).filter(time::equals).isEmpty()) {
                 timers.set(RETENTION, time);
             }
@@ -329,7 +342,11 @@ public final class JournalTables {
 
     WorkflowEngine.@Nullable Snapshot snapshot(RunKey key) {
         Execution run = find(key);
-        return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result(), run.fault());
+        if (run != null) {
+            return new WorkflowEngine.Snapshot(info(key, run), run.result(), run.fault());
+        }
+        Receipt receipt = receipts.find(key);
+        return receipt == null ? null : new WorkflowEngine.Snapshot(receipt.info(key), Bytes.EMPTY, null, true);
     }
 
     WorkflowInfo info(RunKey key, Execution run) {

@@ -4,6 +4,7 @@ import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.time.Instant;
 import java.util.UUID;
@@ -32,11 +33,25 @@ public record Origin(
         long begun,
         long token,
         @Nullable Parent parent) {
-    /** What a starter decides. The retention is in milliseconds. */
-    public record Spec(int version, long retention, Bytes input) {
+    /** What a starter decides. The times are those of a {@link StoredStart}. */
+    public record Spec(
+            int version,
+            long retention,
+            Bytes input,
+            @Added(level = 4) long keyWindow) {
+        /** Creates a specification whose key is taken for the retention. */
+        public Spec(int version, long retention, Bytes input) {
+            this(version, retention, input, 0);
+        }
+
+        /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
+        Spec atLevel(int level) {
+            return level >= 4 ? this : new Spec(version, retention, input);
+        }
+
         /** Returns what a workflow declares, with an input. */
         public static Spec of(WorkflowType type, Bytes input) {
-            return new Spec(type.options().version(), type.options().retention().toMillis(), input);
+            return new Spec(type.options().version(), type.options().retention().toMillis(), input, type.keyWindow());
         }
     }
 
@@ -63,12 +78,12 @@ public record Origin(
 
     /** Returns this run with the input that its parent passes now. */
     Origin withOtherInput(Bytes input, long hash) {
-        Spec next = new Spec(spec.version(), spec.retention(), input);
+        Spec next = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
         return new Origin(serial, runId, generation, next, hash, started, begun, token, parent);
     }
 
     Origin withInput(Bytes input, @Nullable Parent next) {
-        Spec kept = new Spec(spec.version(), spec.retention(), input);
+        Spec kept = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
         return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);
     }
 

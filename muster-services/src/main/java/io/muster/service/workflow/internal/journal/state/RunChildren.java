@@ -29,7 +29,8 @@ final class RunChildren {
         JournalCommand.Launch launch = inherited.equals(Extras.Given.NONE) ? null : JournalCommand.Launch.of(inherited);
         run.context.send(
                 run.context.locate(childKey.type(), childKey.key()),
-                new JournalCommand.Start(childKey, child.spec(), row.inputHash(), parent, launch));
+                new JournalCommand.Start(
+                        childKey, child.spec().atLevel(run.context.level()), row.inputHash(), parent, launch));
     }
 
     void ended(JournalCommand.ChildEnded child) {

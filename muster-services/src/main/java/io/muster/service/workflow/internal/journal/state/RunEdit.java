@@ -121,9 +121,12 @@ final class RunEdit {
 
     void save() {
         tickets().settle(before.serial());
+        if (atLevel4() && (state.closed() || origin.serial() != before.serial())) {
+            context.settled(Long.toString(before.serial()));
+        }
         Execution after = row();
         if (state.closed()) {
-            tables.close(key, after, unreadAtEnd, atLevel2());
+            tables.close(key, after, unreadAtEnd, context.level());
         } else {
             tables.executions.put(key, after);
         }

@@ -150,7 +150,7 @@ final class RunEnding {
                 run.tables.serials.next(),
                 run.origin.runId(),
                 run.origin.generation() + 1,
-                spec,
+                spec.atLevel(run.context.level()),
                 run.origin.inputHash(),
                 run.origin.started(),
                 run.now,

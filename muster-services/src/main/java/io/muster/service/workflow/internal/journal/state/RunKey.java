@@ -1,5 +1,8 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
 /** The identity of an execution. Lists are in this order. */
 public record RunKey(String type, String key) implements Comparable<RunKey> {
     @Override
@@ -11,5 +14,10 @@ public record RunKey(String type, String key) implements Comparable<RunKey> {
     @Override
     public String toString() {
         return type + "/" + key;
+    }
+
+    /** Returns the run id of a child with this key. It stays the same if the child starts again after a restore. */
+    UUID childRunId() {
+        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -117,7 +117,8 @@ final class RunRewind {
         Origin.Spec spec = new Origin.Spec(
                 version == 0 ? run.origin.spec().version() : version,
                 run.origin.spec().retention(),
-                Objects.requireNonNull(was.startedWith()));
+                Objects.requireNonNull(was.startedWith()),
+                run.origin.spec().keyWindow());
         // A parent recognizes its child by the id, and the round keeps the keys of the steps apart.
         UUID runId = run.origin.parent() == null ? run.context.entry().nextUuid() : run.origin.runId();
         run.origin = new Origin(

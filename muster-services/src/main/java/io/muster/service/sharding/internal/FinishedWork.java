@@ -1,0 +1,15 @@
+package io.muster.service.sharding.internal;
+
+/** The rows of a part that give way to new work in a full shard. The shard uses them from command level 4 on. */
+public interface FinishedWork {
+    /**
+     * Returns the usage of the shard. Its cost does not depend on the number of rows.
+     *
+     * @param now the time in milliseconds
+     * @param keepsResults whether {@code muster.workflow.when-full} is {@code refuse}
+     */
+    ShardUsage usage(long limit, long used, long now, boolean keepsResults);
+
+    /** Shrinks or removes the row that matters least, during apply. Returns false if none may go. */
+    boolean evict(long now, boolean keepsResults);
+}

@@ -1,0 +1,97 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardUsage;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalQueries;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses the starts and signals that a shard has no room for. */
+record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply> client) {
+    /** The room that a start or a signal needs besides its value. */
+    static final int ROW_BYTES = 1000;
+
+    /** A trim frees more than it must, so that the next starts need none. */
+    private static final int TRIM_BYTES = 64 << 10;
+
+    /** Throws {@link OverloadedException} if a shard is full, or if one of some types is beyond its budget. */
+    void forStart(ShardId shard, Set<String> types, long bytes) {
+        Optional<String> exhausted = exhaustedBudget(shard, types, bytes);
+        if (exhausted.isPresent()) {
+            throw new OverloadedException(exhausted.get(), Driver.IDLE, null);
+        }
+        require(shard, bytes);
+    }
+
+    /**
+     * Returns what a step that starts a child must wait for, or null. It never waits for open executions, which may
+     * be waiting for it, and a compensation does not wait at all.
+     */
+    @Nullable
+    String lacking(Execution parent, JournalCommand.Progress step) {
+        if (!(step instanceof JournalCommand.StartChild child) || parent.undoes()) {
+            return null;
+        }
+        ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, child.type(), parent.stepKey(child.slot(), null));
+        long bytes = (long) child.spec().input().size() + ROW_BYTES;
+        ShardUsage usage;
+        try {
+            usage = client.usage(shard, Consistency.LOCAL);
+        } catch (MusterException unavailable) {
+            // The start is a letter, which waits for that shard without stopping the parent.
+            return null;
+        }
+        if (usage.refused(bytes).stream().anyMatch(holder -> holder.type().equals(child.type()))) {
+            return "the budget of " + shard.name() + " (MUSTER-0988) to admit a child '" + child.type() + "'";
+        }
+        return usage.overfilled(bytes) ? "room in " + shard.name() + " (muster.shard.max-bytes) for a child" : null;
+    }
+
+    /** Returns the budget that refuses one of some types, with the remedy. */
+    private Optional<String> exhaustedBudget(ShardId shard, Set<String> types, long bytes) {
+        // This replica may lack the deletions that its caller has just made.
+        return exhaustedBudget(shard, Consistency.LOCAL, types, bytes)
+                .flatMap(stale -> exhaustedBudget(shard, Consistency.LINEARIZABLE, types, bytes));
+    }
+
+    private Optional<String> exhaustedBudget(ShardId shard, Consistency level, Set<String> types, long bytes) {
+        ShardUsage usage = client.usage(shard, level);
+        return usage.refused(bytes).stream()
+                .filter(holder -> types.contains(holder.type()))
+                .findFirst()
+                .map(holder -> "the budget of " + shard.name() + " for failures and keys (MUSTER-0988 '" + holder.type()
+                        + "' holds " + holder.failures() + " bytes of failures and " + holder.receipts()
+                        + " bytes of keys: "
+                        + (holder.failures() > holder.receipts()
+                                ? "retry or delete its failures, shorten its retention"
+                                : "shorten its keyWindow, start jobs without keys")
+                        + ", or raise muster.shard.max-bytes=" + usage.limit() + ")");
+    }
+
+    /**
+     * Throws {@link OverloadedException} if a shard is full. Below command level 4 it must be told to drop journals.
+     */
+    void require(ShardId shard, long bytes) {
+        try {
+            client.checkRoom(shard, bytes);
+        } catch (OverloadedException full) {
+            if (!client.hasLevel(shard, 4)
+                    && client.read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
+                client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
+            }
+            // This replica may be behind.
+            client.read(shard, Consistency.LINEARIZABLE, JournalQueries.DROPPABLE, true);
+            client.checkRoom(shard, bytes);
+        }
+    }
+}

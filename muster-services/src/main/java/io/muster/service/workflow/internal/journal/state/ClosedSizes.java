@@ -1,0 +1,91 @@
+package io.muster.service.workflow.internal.journal.state;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The running sums of the closed executions of one shard. They are derived from the rows. */
+final class ClosedSizes {
+    private final Sum all = new Sum();
+
+    /** What eviction frees once each result is old enough. */
+    private final Sum evictable = new Sum();
+
+    /** What stays of that while a result is too young, by the second of the end. It has only the last minute. */
+    private final TreeMap<Long, Sum> young = new TreeMap<>();
+
+    private final Map<String, Sum> failures = new HashMap<>();
+    private long firstYoungSecond;
+    private long journalBytes;
+
+    private static final class Sum {
+        long index;
+        long body;
+
+        void add(long moreIndex, long moreBody) {
+            index += moreIndex;
+            body += moreBody;
+        }
+
+        long weight(long allowance) {
+            return index + Math.max(0, body - allowance);
+        }
+    }
+
+    /** Adds an execution with the sign 1, and removes it with -1. */
+    void count(ClosedEntry entry, long sign) {
+        long index = entry.indexBytes();
+        all.add(sign * index, sign * entry.size());
+        if (entry.lane().rank() == Terms.Rank.FAILURE) {
+            Sum ofType = failures.computeIfAbsent(entry.key().type(), type -> new Sum());
+            ofType.add(sign * index, sign * entry.size());
+            if (ofType.index == 0) {
+                failures.remove(entry.key().type());
+            }
+            return;
+        }
+        long freed = index - (entry.lane().rank() == Terms.Rank.UNKEYED ? 0 : Receipts.BYTES);
+        int slim = entry.lane().journal() ? entry.slimSize() : entry.size();
+        evictable.add(sign * freed, sign * entry.size());
+        journalBytes += sign * (entry.size() - slim);
+        long second = entry.closed() / 1000;
+        if (second >= firstYoungSecond) {
+            young.computeIfAbsent(second, none -> new Sum()).add(sign * freed, sign * slim);
+            firstYoungSecond = Math.max(firstYoungSecond, second - Eviction.RESULT_MILLIS / 1000 - 1);
+            while (young.firstKey() < firstYoungSecond) {
+                young.pollFirstEntry();
+            }
+        }
+    }
+
+    long bodyBytes() {
+        return all.body;
+    }
+
+    /** Returns the counted bytes, given the body bytes that do not count. */
+    long weight(long allowance) {
+        return all.weight(allowance);
+    }
+
+    /** Returns the counted bytes that dropping all unprotected journals would free. */
+    long journals(long allowance) {
+        return Math.min(journalBytes, Math.max(0, all.body - allowance));
+    }
+
+    /** Returns the counted bytes that eviction could free at a time. */
+    long evictable(long allowance, long now) {
+        Sum left = new Sum();
+        left.add(all.index - evictable.index, all.body - evictable.body);
+        young.tailMap((now - Eviction.RESULT_MILLIS) / 1000).values().forEach(sum -> left.add(sum.index, sum.body));
+        return all.weight(allowance) - left.weight(allowance);
+    }
+
+    /** Returns the counted bytes of the failures by type. They use the allowance first, since the others can go. */
+    Map<String, Long> failures(long allowance) {
+        long bodies = all.body - evictable.body;
+        double counted = bodies <= allowance ? 0 : (double) (bodies - allowance) / bodies;
+        Map<String, Long> byType = new HashMap<>();
+        failures.forEach((type, sum) -> byType.put(type, sum.index + (long) (sum.body * counted)));
+        return byType;
+    }
+}

@@ -1,0 +1,129 @@
+package io.muster.service.workflow.internal.journal.state;
+
+import io.muster.service.sharding.internal.FinishedWork;
+import io.muster.service.sharding.internal.ShardUsage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Decides what a shard keeps of its closed executions. A full shard drops journals first, then evicts the executions
+ * with generated keys, and then shrinks the others to receipts. Children that were given up go last, and failures stay.
+ */
+final class Eviction implements FinishedWork {
+    /** A result stays this long, for the callers that wait for it. */
+    static final long RESULT_MILLIS = 60_000;
+
+    private static final Comparator<ClosedEntry> OLDEST =
+            Comparator.comparingLong(ClosedEntry::closed).thenComparing(ClosedEntry.BY_EXPIRY);
+    private static final Comparator<ShardUsage.Holder> LARGEST =
+            Comparator.comparingLong(ShardUsage.Holder::bytes).reversed().thenComparing(ShardUsage.Holder::type);
+
+    private final JournalTables tables;
+    private final ClosedRuns closed;
+
+    Eviction(JournalTables tables) {
+        this.tables = tables;
+        this.closed = tables.closed;
+    }
+
+    @Override
+    public ShardUsage usage(long limit, long used, long now, boolean keepsResults) {
+        long allowance = tables.allowance.value();
+        Map<String, Long> failures = closed.sizes.failures(allowance);
+        List<ShardUsage.Holder> holders = new ArrayList<>();
+        tables.receipts.weigh((type, bytes) -> {
+            Long failed = failures.remove(type);
+            holders.add(new ShardUsage.Holder(type, failed == null ? 0 : failed, bytes));
+        });
+        failures.forEach((type, bytes) -> holders.add(new ShardUsage.Holder(type, bytes, 0)));
+        holders.sort(LARGEST);
+        long journals = closed.sizes.journals(allowance);
+        return new ShardUsage(
+                limit,
+                used,
+                closed.weight() + tables.receipts.weight(),
+                keepsResults ? journals : closed.sizes.evictable(allowance, now),
+                journals,
+                tables.receipts.size() > 0 || tables.evictedUntil.value() > now,
+                holders);
+    }
+
+    @Override
+    public boolean evict(long now, boolean keepsResults) {
+        return dropJournal(lane -> lane.rank() == Terms.Rank.UNKEYED || lane.rank() == Terms.Rank.KEYED)
+                || (!keepsResults && (evictOldest(Terms.Rank.UNKEYED, now) || evictOldest(Terms.Rank.KEYED, now)))
+                || dropJournal(lane -> lane.rank() == Terms.Rank.GIVEN_UP)
+                || (!keepsResults && evictOldest(Terms.Rank.GIVEN_UP, now));
+    }
+
+    private boolean dropJournal(Predicate<ClosedEntry.Lane> wanted) {
+        ClosedEntry entry =
+                closed.bodiesCount() ? closed.first(lane -> lane.journal() && wanted.test(lane), OLDEST) : null;
+        if (entry == null) {
+            return false;
+        }
+        JournalTables.Copy copy = closed.copy(entry);
+        Terms terms = terms(entry, copy.execution());
+        closed.replace(entry, terms.rank() == entry.lane().rank() ? copy.withoutJournal() : copy, terms);
+        return true;
+    }
+
+    /** An execution that has closed below command level 4 gets its terms when eviction first comes to it. */
+    private static Terms terms(ClosedEntry entry, Execution run) {
+        Terms known = entry.lane().terms();
+        return known != null ? known : Terms.of(entry.key(), run, false);
+    }
+
+    private boolean evictOldest(Terms.Rank rank, long now) {
+        ClosedEntry entry = closed.first(lane -> lane.rank() == rank, OLDEST);
+        if (entry == null || entry.closed() + RESULT_MILLIS > now) {
+            return false;
+        }
+        if (entry.lane().terms() == null) {
+            JournalTables.Copy copy = closed.copy(entry);
+            Terms terms = terms(entry, copy.execution());
+            if (terms.rank() != rank || copy.execution().updated() + RESULT_MILLIS > now) {
+                closed.replace(entry, copy, terms);
+                return true;
+            }
+        }
+        tables.evictedUntil.set(Math.max(tables.evictedUntil.value(), entry.expires()));
+        remove(entry, now);
+        tables.scheduleExpiry();
+        return true;
+    }
+
+    /** Removes an execution, and leaves a receipt if its key must still refuse duplicates. */
+    private void remove(ClosedEntry entry, long now) {
+        Terms terms = entry.lane().terms();
+        long keyUntil = terms == null ? entry.expires() : entry.closed() + terms.keyWindow();
+        if (keyUntil > now) {
+            tables.receipts.add(entry.key(), closed.copy(entry).execution(), keyUntil);
+        }
+        closed.remove(entry);
+    }
+
+    /** Lets a closed child go last, because its parent has given it up and has not taken its result. */
+    void keepForParent(RunKey key) {
+        ClosedEntry entry = closed.entry(key);
+        if (entry != null && entry.lane().rank() == Terms.Rank.KEYED) {
+            JournalTables.Copy copy = closed.copy(entry);
+            closed.replace(entry, copy, Terms.of(key, copy.execution(), true));
+        }
+    }
+
+    /** Removes at most {@code max} executions whose retention has ended, and as many receipts. */
+    void expire(long now, int max) {
+        for (int i = 0; i < max; i++) {
+            ClosedEntry first = closed.firstToExpire();
+            if (first == null || first.expires() > now) {
+                break;
+            }
+            remove(first, now);
+        }
+        tables.receipts.expire(now, max);
+    }
+}

@@ -1,0 +1,39 @@
+package io.muster.service.workflow.internal.journal.state;
+
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.StoredStart;
+
+/**
+ * How long a closed execution is kept, and when it gives way in a full shard. Stored from command level 4 on.
+ *
+ * @param rank its place in the order of eviction
+ * @param retention the milliseconds from its end to its expiry
+ * @param keyWindow the milliseconds from its end in which its key refuses duplicates
+ */
+record Terms(Rank rank, long retention, long keyWindow) {
+    /** The order of eviction. */
+    enum Rank {
+        /** Muster has generated the key, so no caller repeats it. */
+        UNKEYED,
+        KEYED,
+        /** A child that its parent has given up. A retry of the parent needs its journal or its result. */
+        GIVEN_UP,
+        /** It is never evicted. */
+        FAILURE
+    }
+
+    /** Returns the terms of a closed execution; {@code givenUp} tells of a cancellation that came after its end. */
+    static Terms of(RunKey key, Execution run, boolean givenUp) {
+        Origin.Spec spec = run.origin().spec();
+        boolean unkeyed = spec.keyWindow() == StoredStart.GENERATED_KEY;
+        boolean stopped = givenUp || run.state() != WorkflowState.COMPLETED || run.cancel() != Execution.Cancel.NONE;
+        Rank rank = unkeyed ? Rank.UNKEYED : Rank.KEYED;
+        if (run.state() == WorkflowState.FAILED) {
+            rank = Rank.FAILURE;
+        } else if (stopped && run.origin().runId().equals(key.childRunId())) {
+            rank = Rank.GIVEN_UP;
+        }
+        return new Terms(
+                rank, spec.retention(), unkeyed ? 0 : spec.keyWindow() == 0 ? spec.retention() : spec.keyWindow());
+    }
+}
