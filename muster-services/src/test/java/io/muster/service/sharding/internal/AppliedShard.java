@@ -3,10 +3,10 @@ package io.muster.service.sharding.internal;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.service.internal.ServiceState;
-import java.io.ByteArrayOutputStream;
-import java.io.ByteArrayInputStream;
 import io.muster.service.LogEntry;
+import io.muster.service.internal.ServiceState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 
 /** The state of one shard with one part, to which a test applies commands without a node. */

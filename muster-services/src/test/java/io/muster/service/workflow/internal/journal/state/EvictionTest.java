@@ -118,8 +118,10 @@ class EvictionTest {
     }
 
     private JournalReply signalWithStart(RunKey key, String signalKey) {
-        var given = new Extras.Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, signalKey, null, null);
-        var launch = new JournalCommand.Launch(given, 0, 0, StartOptions.IfClosed.REPLACE, new JournalTables.Signal("go", INPUT), 0);
+        var given =
+                new Extras.Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, signalKey, null, null);
+        var launch = new JournalCommand.Launch(
+                given, 0, 0, StartOptions.IfClosed.REPLACE, new JournalTables.Signal("go", INPUT), 0);
         return shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT), 7, null, launch), now);
     }
 
@@ -217,7 +219,9 @@ class EvictionTest {
         shard.apply(new JournalCommand.CancelOnce(children.get(1)), now);
         fill(300, 0);
 
-        assertEquals(List.of(false, false, true), children.stream().map(child -> tables.snapshot(child).evicted()).toList());
+        assertEquals(
+                List.of(false, false, true),
+                children.stream().map(child -> tables.snapshot(child).evicted()).toList());
         assertTrue(hasJournal(children.getFirst()));
     }
 
