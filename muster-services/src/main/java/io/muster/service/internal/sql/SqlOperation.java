@@ -119,7 +119,8 @@ public record SqlOperation(
         }
         return new SqlSteps.Foreign("MUSTER-0870 the row '" + key + "' of muster_effect was committed by " + writer
                 + (recovery == 0 ? "" : ", probably before the cluster was recovered")
-                + ". That SQL stays in effect, and this step has not run. To run it, delete the row");
+                + ". That SQL stays in effect, and this step has not run. To run it, delete the"
+                + " row, or retry an execution anew from this step");
     }
 
     private @Nullable String otherWriter(ByteBuffer header) {

@@ -72,6 +72,11 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.level();
     }
 
+    /** Returns whether a release without command level 4 may have led the shard at a log time. */
+    public boolean precedesLevel4(long time) {
+        return tenure.shards().local(shard(), state -> state.precedesLevel4(time));
+    }
+
     /** Returns whether this node is shutting down. Work that fails now may have failed for that reason alone. */
     public boolean stopping() {
         return tenure.shards().stopping();

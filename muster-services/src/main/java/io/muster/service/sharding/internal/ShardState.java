@@ -42,6 +42,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter recovery;
     private final Counter lastTime;
     private final Counter rewoundTo;
+    private final Counter level4Since;
     private final Table<String, Attempts> attempts;
     private final Outbox outbox;
     private final @Nullable FinishedWork finished;
@@ -69,6 +70,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.recovery = own.counter("recovery");
         this.lastTime = own.counter("last-time");
         this.rewoundTo = own.counter("rewound-to");
+        this.level4Since = own.counter("level-4-since");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
@@ -146,6 +148,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         noticeRecovery(entry);
         if (currentLevel() >= 4) {
             lastTime.set(now);
+            if (level4Since.value() == 0) {
+                level4Since.set(now);
+            }
         }
         for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
@@ -194,6 +199,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** Returns the log time of the last entry before the latest recovery, or 0 if it was below command level 4. */
     long rewoundTo() {
         return rewoundTo.value();
+    }
+
+    /** Returns whether an earlier release may have led this shard at a log time. */
+    boolean precedesLevel4(long time) {
+        return level4Since.value() == 0 || time < level4Since.value();
     }
 
     /** Returns the number above which this shard draws all numbers that other shards see. */

@@ -262,6 +262,9 @@ final class ActivityRun {
                     operation(arguments),
                     type.transactional(),
                     worker.leader().rewind());
+            if (step.row() != null && step.row().succeededBefore()) {
+                return withoutRepeating(sqlStep);
+            }
             return worker.engine().sql().run(sqlStep, connection -> {
                 Bytes result = inTransaction(arguments, connection);
                 requireFits(result);
@@ -275,6 +278,20 @@ final class ActivityRun {
             host.sleep(Duration.ZERO);
             return new SqlSteps.Failed(e);
         }
+    }
+
+    /** Looks up an SQL step that the journal knows to have committed. The sweep may have deleted its row since. */
+    private SqlSteps.Result withoutRepeating(SqlSteps.Step sqlStep) {
+        AtomicBoolean swept = new AtomicBoolean();
+        SqlSteps.Result result = worker.engine().sql().run(sqlStep, connection -> {
+            swept.set(true);
+            throw new IllegalStateException("the step has committed before");
+        });
+        return swept.get()
+                ? new SqlSteps.Foreign("MUSTER-0870 this step has committed with other arguments before the retry."
+                        + " That SQL stays in effect, and the step has not run again. To run it, retry"
+                        + " the execution anew from this slot")
+                : result;
     }
 
     /** Runs the code of an SQL step, and throws if it was interrupted, so that half of its work does not commit. */

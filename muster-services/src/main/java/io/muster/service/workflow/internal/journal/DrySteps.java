@@ -24,7 +24,7 @@ final class DrySteps extends ReplaySteps {
     private @Nullable String unreadablePart;
 
     DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
-        super(workflow, key, journal.execution());
+        super(workflow, key, journal.execution(), time -> false);
         this.journal = journal;
     }
 

@@ -124,7 +124,7 @@ final class JournalWorker implements PartWorker {
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
             // The rows in question are days old, so one view of the open runs serves the whole sweep.
             Set<String> runs = open.updateAndGet(known ->
-                    known != null ? known : leader.read(state -> state.tables().openRunNames()));
+                    known != null ? known : leader.read(state -> state.tables().unsettledRunNames()));
             String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
             return runs == null || runs.contains(run) || !leader.active();
         });
@@ -268,6 +268,10 @@ final class JournalWorker implements PartWorker {
                 ending = type.misfit(Objects.requireNonNull(run.runInput()))
                         .map(JournalWorker::failed)
                         .orElse(ending);
+            }
+            if (ending instanceof Ending.Parked parked && steps.cancellationRefused()) {
+                ending = new Ending.Parked(
+                        UnrecordedCompensations.REFUSAL + parked.reason(), parked.cause(), parked.retry());
             }
             if (ending != null) {
                 steps.handOverValues();

@@ -86,7 +86,7 @@ final class LiveSteps extends ReplaySteps {
             Execution execution,
             RunWriter writer,
             Wakeup wakeup) {
-        super(workflow, key, execution);
+        super(workflow, key, execution, worker.leader()::precedesLevel4);
         this.worker = worker;
         this.leader = worker.leader();
         this.host = leader.node().host();
@@ -197,7 +197,7 @@ final class LiveSteps extends ReplaySteps {
 
     /** An attempt that runs, or that an earlier leader may have begun, keeps its step open until it has an outcome. */
     private void recordWithdrawals(List<Integer> slots) {
-        if (calls() < length() || !atLevel2()) {
+        if (calls() < length() || level() < 2) {
             return;
         }
         for (int slot : slots) {
@@ -353,7 +353,7 @@ final class LiveSteps extends ReplaySteps {
             if (enqueued) {
                 continue;
             }
-            if (atLevel2()) {
+            if (level() >= 2) {
                 slotWait.update(running, execution.stall()).ifPresent(this::write);
             }
             boolean idle = execution.state() == WorkflowState.WAITING;
@@ -394,7 +394,7 @@ final class LiveSteps extends ReplaySteps {
         }
         startUnstarted();
         view.due().forEach((slot, row) -> {
-            boolean givenUp = withdrawn.contains(slot) && atLevel2() && !row.mayHaveBegun(leader.token());
+            boolean givenUp = withdrawn.contains(slot) && level() >= 2 && !row.mayHaveBegun(leader.token());
             if (!running.contains(slot) && !running.refused(slot) && !givenUp) {
                 start(slot, row);
             }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a live and a dry replay share: they number the calls, compare each with the journal, and unwind. */
@@ -37,6 +37,7 @@ abstract class ReplaySteps implements Steps {
     private final Map<String, String> context;
     private final Observations observations = new Observations();
     private final UndoneSteps undone = new UndoneSteps();
+    private final UnrecordedCompensations unrecorded;
     /** The step whose outcome no earlier replay has acted on. */
     private final int resumesAt;
 
@@ -54,7 +55,8 @@ abstract class ReplaySteps implements Steps {
     private @Nullable Unreadable unreadable;
     private Ending.@Nullable Parked parked;
 
-    ReplaySteps(WorkflowType workflow, RunKey key, Execution execution) {
+    ReplaySteps(WorkflowType workflow, RunKey key, Execution execution, LongPredicate precedesLevel4) {
+        this.unrecorded = new UnrecordedCompensations(workflow, precedesLevel4);
         this.workflow = workflow;
         this.run = execution.origin().run(key);
         this.input = Objects.requireNonNull(execution.runInput(), "the run has no input");
@@ -68,10 +70,6 @@ abstract class ReplaySteps implements Steps {
 
     /** Returns the command level, which decides the commands that may be added. */
     abstract int level();
-
-    final boolean atLevel2() {
-        return level() >= 2;
-    }
 
     /** Lets a call without a row repeat a step from before a retry, if there is one. Returns its row then, or null. */
     abstract @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked);
@@ -88,7 +86,6 @@ abstract class ReplaySteps implements Steps {
     /** Reports that the compensations begin, or have undone an earlier step. */
     abstract void compensating(Extras.Compensations compensations);
 
-    /** Returns the length of the journal. */
     final int length() {
         return execution().length();
     }
@@ -279,7 +276,7 @@ abstract class ReplaySteps implements Steps {
     }
 
     private void requireQueues(String queue) {
-        if (!queue.isEmpty() && !atLevel2()) {
+        if (!queue.isEmpty() && level() < 2) {
             throw stall("command level 2 for the queue '" + queue + "'");
         }
     }
@@ -391,7 +388,7 @@ abstract class ReplaySteps implements Steps {
             int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
             Slot row = observe(slot);
             // With a later step in the journal, the code has already acted on the value.
-            boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1 && atLevel2();
+            boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1 && level() >= 2;
             String reason = undecided ? mismatch.apply(row.value()) : null;
             if (reason != null) {
                 setAside(slot, name, reason);
@@ -450,11 +447,12 @@ abstract class ReplaySteps implements Steps {
         return abandoned || row.cut() != null || (row.cancel() == Execution.Cancel.FORCED && !row.compensating());
     }
 
-    /** Command level 1 does not record that compensations have begun, so its unreached activities may be some. */
-    private boolean mayHaveCompensated() {
-        return IntStream.range(matched, length())
-                .mapToObj(this::recorded)
-                .anyMatch(row -> row != null && row.kind() == HistoryEntry.Kind.ACTIVITY && row.arguments() == null);
+    /** Returns whether a cancellation would cut the code off, and so could give a compensation a second key. */
+    final boolean cancellationRefused() {
+        return cancelledWhileParked()
+                && execution().cut() == null
+                && shieldedAt < 0
+                && unrecorded.mayExist(this, matched);
     }
 
     @Override
@@ -468,7 +466,7 @@ abstract class ReplaySteps implements Steps {
             unwound = false;
             return "cancelled";
         }
-        if (!stopped || !cancelledWhileParked() || (execution().cut() == null && mayHaveCompensated())) {
+        if (!stopped || !cancelledWhileParked() || cancellationRefused()) {
             return null;
         }
         parked = null;

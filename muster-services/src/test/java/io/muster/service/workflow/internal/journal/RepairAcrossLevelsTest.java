@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
 import io.muster.service.sharding.internal.ShardLevels;
+import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
@@ -104,5 +106,48 @@ class RepairAcrossLevelsTest extends RetryFixture {
         assertEquals(List.of(1L, 1L), List.of(progress.changed(), progress.refused()));
         pass(SECOND);
         assertEquals(List.of(new WorkflowSearch.Count("script", WorkflowState.CANCELLED, 2)), workflows.counts());
+    }
+
+    /** Returns an execution that has handled a failed step, and that changed code has parked and a caller cancelled. */
+    private WorkflowHandle<String> cancelledAfterAFailure(Runnable beforeTheDeployment) {
+        WorkflowHandle<String> run = start("order", (wf, work) -> {
+            work.a("reserve");
+            try {
+                charge(work);
+            } catch (ActivityFailedException e) {
+                throw new IllegalStateException("the journal ends here, as it does during a first compensation", e);
+            }
+            return "";
+        });
+        reach(run, WorkflowState.PARKED);
+        beforeTheDeployment.run();
+        version++;
+        scripts.put("order", (wf, work) -> {
+            work.a("reserve");
+            wf.compensate(() -> work.b("release"));
+            return work.a("other");
+        });
+        run = restartAll("order");
+        run.cancel();
+        pass(Duration.ofSeconds(2));
+        return run;
+    }
+
+    @Test
+    void aCancellationDoesNotCutOffACompensationThatLevel3MayHaveBegun() {
+        holdAtLevel3();
+        var info = cancelledAfterAFailure(this::finishUpgrade).describe();
+        assertEquals(WorkflowState.PARKED, info.state());
+        assertTrue(info.failure().startsWith(UnrecordedCompensations.REFUSAL), info.failure());
+        assertRuns("release", 0, 0);
+    }
+
+    @Test
+    void aCancellationCutsOffCodeThatFailedAtLevel4() {
+        workflows = open();
+        assertEquals(
+                WorkflowState.CANCELLED,
+                cancelledAfterAFailure(() -> {}).describe().state());
+        assertRuns("release", 1, 1);
     }
 }

@@ -16,7 +16,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A committed SQL step that was not undone, and to which a retry passes other arguments. */
 class RetryOfSqlStepsTest extends RetryFixture {
@@ -81,8 +82,9 @@ class RetryOfSqlStepsTest extends RetryFixture {
         }
     }
 
-    @Test
-    void itParksTheExecutionAndRunsAgainOnlyAnew() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itParksTheExecutionAndRunsAgainOnlyAnew(boolean swept) throws Exception {
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID());
         deployment = services -> {
             services.useDataSource(database);
@@ -98,6 +100,9 @@ class RetryOfSqlStepsTest extends RetryFixture {
             create.execute("create table bookings (id int)");
             WorkflowHandle<String> run = open().start(Order.class, "o", "");
             reach(run, WorkflowState.FAILED);
+            if (swept) {
+                create.execute("delete from muster_effect");
+            }
             partnerUp = true;
             run.retry();
             String failure = reach(run, WorkflowState.PARKED).failure();

@@ -273,12 +273,15 @@ public final class JournalTables {
                 && slot.name().equals(signal);
     }
 
-    /** Returns the {@linkplain Origin#runName names} of the open runs. */
-    public Set<String> openRunNames() {
+    /**
+     * Returns the {@linkplain Origin#runName names} of the runs that may have a step without a recorded outcome: the
+     * open ones, and the terminated ones, which the retry of a parent continues.
+     */
+    public Set<String> unsettledRunNames() {
         return Stream.of(WorkflowState.values())
-                .filter(state -> !state.closed())
+                .filter(state -> !state.closed() || state == WorkflowState.TERMINATED)
                 .flatMap(state -> inState(state).stream())
-                .map(key -> executions.require(key).origin().runName())
+                .map(key -> Objects.requireNonNull(find(key)).origin().runName())
                 .collect(Collectors.toSet());
     }
 

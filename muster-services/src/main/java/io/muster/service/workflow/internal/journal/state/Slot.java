@@ -147,6 +147,11 @@ public record Slot(
         return trace == null ? null : trace.key();
     }
 
+    /** Returns whether this step has succeeded under its key before a retry gave it other arguments. */
+    public boolean succeededBefore() {
+        return trace != null && trace.succeededBefore();
+    }
+
     /** Returns whether this is an activity or a child. Only those have keys. */
     boolean hasEffect() {
         return kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD;

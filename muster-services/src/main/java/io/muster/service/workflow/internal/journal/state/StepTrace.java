@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the failed attempts before the latest attempt, or null
  * @param queued the time that it has waited for slots since {@code started}
  * @param key the key that the step has kept through a retry, or null if it follows from its slot and its round
+ * @param succeededBefore whether the step has succeeded under that key with other arguments
  */
 public record StepTrace(
         long started,
@@ -23,7 +24,8 @@ public record StepTrace(
         @Added(level = 2) int round,
         @Added(level = 2) @Nullable Failures earlier,
         @Added(level = 2) long queued,
-        @Added(level = 4) @Nullable String key) {
+        @Added(level = 4) @Nullable String key,
+        @Added(level = 4) boolean succeededBefore) {
     private static final int FAILURES_MAX = 9;
 
     record Failures(List<Failure> attempts) {}
@@ -33,11 +35,11 @@ public record StepTrace(
 
     /** Creates the trace of a step that has not waited and has kept no key. */
     public StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
-        this(started, node, round, earlier, 0, null);
+        this(started, node, round, earlier, 0, null, false);
     }
 
     StepTrace waited(long millis) {
-        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis, key);
+        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis, key, succeededBefore);
     }
 
     /** Returns the failed attempts before the latest one. */
@@ -64,15 +66,16 @@ public record StepTrace(
                 round,
                 kept.isEmpty() ? null : new Failures(List.copyOf(kept)),
                 queued,
-                key);
+                key,
+                succeededBefore);
     }
 
     StepTrace resumed() {
-        return new StepTrace(0, node, round, earlier, 0, key);
+        return new StepTrace(0, node, round, earlier, 0, key, succeededBefore);
     }
 
     StepTrace abridged() {
-        return new StepTrace(started, node, round, null, queued, key);
+        return new StepTrace(started, node, round, null, queued, key, succeededBefore);
     }
 
     long weight() {

@@ -247,8 +247,10 @@ final class Transition {
         Slot was = former.row();
         boolean same = former.hasArguments(step.arguments());
         boolean stands = same && former.use() == FormerSteps.Use.OUTCOME;
+        boolean succeeded = !stands && (was.phase() == Slot.Phase.OK || was.succeededBefore());
         Slot row = run.pending(was.kind(), was.name(), Bytes.EMPTY, step.arguments(), 0)
-                .traced(new StepTrace(stands ? run.now : 0, null, run.extras.round(), null, 0, former.key()));
+                .traced(new StepTrace(
+                        stands ? run.now : 0, null, run.extras.round(), null, 0, former.key(), succeeded));
         if (stands) {
             run.put(slot, row.withOutcomeOf(was));
         } else if (was.kind() == HistoryEntry.Kind.CHILD) {
