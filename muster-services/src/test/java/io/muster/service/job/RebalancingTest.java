@@ -7,8 +7,6 @@ import io.muster.service.workflow.StartOptions;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RebalancingTest extends JobFixture {
     private long ledBy(String node) {
@@ -25,10 +23,14 @@ class RebalancingTest extends JobFixture {
         assertEquals(0, ledBy("n3"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void leadersAreSpreadOnlyAfterLongJobsHaveEnded(boolean placed) {
-        properties.put("muster.placement.enabled", Boolean.toString(placed));
+    @Test
+    void placementAlsoWaitsForLongJobs() {
+        properties.put("muster.placement.enabled", "true");
+        leadersAreSpreadOnlyAfterLongJobsHaveEnded();
+    }
+
+    @Test
+    void leadersAreSpreadOnlyAfterLongJobsHaveEnded() {
         openWithoutShardsOnN3();
         enqueue(items("long", 20, 25_000), StartOptions.DEFAULT);
         cluster.on("n3").sharding().setWeight(1);

@@ -16,8 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** A committed SQL step that was not undone, and to which a retry passes other arguments. */
 class RetryOfSqlStepsTest extends RetryFixture {
@@ -82,9 +81,17 @@ class RetryOfSqlStepsTest extends RetryFixture {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void itParksTheExecutionAndRunsAgainOnlyAnew(boolean swept) throws Exception {
+    @Test
+    void itParksTheExecutionAndRunsAgainOnlyAnew() throws Exception {
+        retryWithOtherArguments(false);
+    }
+
+    @Test
+    void itIsAlsoParkedAfterItsRowWasSwept() throws Exception {
+        retryWithOtherArguments(true);
+    }
+
+    private void retryWithOtherArguments(boolean swept) throws Exception {
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID());
         deployment = services -> {
             services.useDataSource(database);
