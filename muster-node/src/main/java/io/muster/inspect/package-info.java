@@ -1,5 +1,5 @@
 /**
- * The access of the management routes to the state of a local replica.
+ * The access of the management routes to the state of a local replica, and of the services to the records of peers.
  *
  * <p>This package is internal: it may change in any release.
  */

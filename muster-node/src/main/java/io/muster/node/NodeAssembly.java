@@ -288,6 +288,8 @@ public final class NodeAssembly {
                     .settle(config.storage().retired(), ids.keySet());
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
+            peerAdmission.peerRegistry().useServiceCommands(serviceCommands());
+            peerAdmission.peerRegistry().serveRecords(requests);
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
@@ -305,6 +307,12 @@ public final class NodeAssembly {
             storage.close();
             throw e;
         }
+    }
+
+    private Set<Integer> serviceCommands() {
+        Set<Integer> all = new TreeSet<>();
+        handlers.forEach((group, handler) -> all.addAll(group.startsWith("muster-") ? handler.commands() : Set.of()));
+        return all;
     }
 
     /**

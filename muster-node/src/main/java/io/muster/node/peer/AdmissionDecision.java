@@ -42,7 +42,7 @@ enum AdmissionDecision {
         NodeMetadata.PeerIdentity known = own.peers().get(key);
         NodeMetadata.PeerIdentity now = directoryOf(theirs);
         boolean quarantined = handshake.requestedAdmission().isQuarantined();
-        if (now.equals(known) && !quarantined) {
+        if (now.isSameProcess(known) && !quarantined) {
             return KNOWN;
         }
         boolean same = known != null && known.directoryId() == now.directoryId();

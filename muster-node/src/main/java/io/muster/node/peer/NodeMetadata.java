@@ -54,8 +54,22 @@ public record NodeMetadata(
     /**
      * What a peer reported at its last handshake: the id of its data directory, how many times it has been started with
      * that directory, and the random id of its running process.
+     *
+     * @param services a hash of the commands of Muster's services that both nodes knew then, or 0 if that is unknown
      */
-    public record PeerIdentity(long directoryId, long starts, long incarnation) {
+    public record PeerIdentity(long directoryId, long starts, long incarnation, int services) {
+        public PeerIdentity(long directoryId, long starts, long incarnation) {
+            this(directoryId, starts, incarnation, 0);
+        }
+
+        PeerIdentity withServices(int hash) {
+            return new PeerIdentity(directoryId, starts, incarnation, hash);
+        }
+
+        boolean isSameProcess(@Nullable PeerIdentity other) {
+            return other != null && equals(other.withServices(services));
+        }
+
         /**
          * Checks whether a peer runs on an old or duplicate copy of its data directory, by comparing its new handshake
          * with its previous one. Returns the evidence as text, or null if there is none.

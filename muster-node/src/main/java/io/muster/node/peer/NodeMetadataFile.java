@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
  *                                                                        4 witness, 8 fully joined
  * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
+ *                          then count times, as far as there is room: hash of the services u32
  *                          7928 32 times: incarnation u64 of one of the last starts
  *                          8184 8 readmission version
  * </pre>
@@ -125,10 +126,15 @@ public final class NodeMetadataFile {
         Map<Long, NodeMetadata.PeerIdentity> met = new TreeMap<>();
         int count = Math.min(NodeMetadata.PEERS_MAX, bytes.getInt(at + 44));
         for (int entry = at + HEAD; entry < at + HEAD + 32 * count; entry += 32) {
+            // Older releases wrote zeros here, so what they have not seen is forgotten.
+            int services = HEAD + 32 * count + (entry - at - HEAD) / 8;
             met.put(
                     bytes.getLong(entry),
                     new NodeMetadata.PeerIdentity(
-                            bytes.getLong(entry + 8), bytes.getLong(entry + 16), bytes.getLong(entry + 24)));
+                            bytes.getLong(entry + 8),
+                            bytes.getLong(entry + 16),
+                            bytes.getLong(entry + 24),
+                            services < INCARNATIONS ? bytes.getInt(at + services) : 0));
         }
         // Older releases wrote zeros here.
         List<Long> incarnations = IntStream.range(0, NodeMetadata.INCARNATIONS_MAX)
@@ -164,6 +170,9 @@ public final class NodeMetadataFile {
                 .putLong(peer.directoryId())
                 .putLong(peer.starts())
                 .putLong(peer.incarnation()));
+        metadata.peers().values().stream()
+                .limit((INCARNATIONS - slot.position()) / Integer.BYTES)
+                .forEach(peer -> slot.putInt(peer.services()));
         slot.position(INCARNATIONS);
         metadata.incarnations().forEach(slot::putLong);
         slot.putInt(8, RecordFormat.crc(slot, CRC_FROM, SLOT - CRC_FROM));

@@ -168,7 +168,8 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     private @Nullable Refusal decide(Hello theirs, boolean present) {
-        NodeMetadata.PeerIdentity directory = AdmissionDecision.directoryOf(theirs);
+        NodeMetadata.PeerIdentity directory =
+                AdmissionDecision.directoryOf(theirs).withServices(peerRegistry.servicesOf(theirs.info()));
         String id = config.node().id();
         return switch (AdmissionDecision.of(theirs, metadata.current(), metadata.isPersistent(), logs)) {
             case KNOWN -> null;

@@ -1,14 +1,19 @@
 package io.muster.node.peer;
 
 import io.muster.MusterConfig;
+import io.muster.Requests;
+import io.muster.inspect.PeerRecord;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,7 @@ public final class PeerRegistry {
     private volatile boolean mixed;
     private boolean anyAhead;
     private long version;
+    private volatile Set<Integer> serviceCommands = Set.of();
 
     /**
      * Creates an empty registry of what peers report in their handshakes.
@@ -87,6 +93,43 @@ public final class PeerRegistry {
         Peer old = peer(key);
         put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
+        // This node may have been upgraded since it has recorded the peer.
+        NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
+        int services = servicesOf(handshake);
+        if (known != null
+                && known.services() != services
+                && known.directoryId() == handshake.directoryId()
+                && known.starts() == handshake.starts()) {
+            metadata.change(metadata.current().withPeer(key, known.withServices(services)));
+        }
+    }
+
+    /** Sets which of this node's commands belong to Muster's services. Call before the first handshake. */
+    public void useServiceCommands(Set<Integer> numbers) {
+        serviceCommands = Set.copyOf(numbers);
+    }
+
+    /** Returns a hash of the commands of the services that both this node and a peer know; 0 if there is none. */
+    int servicesOf(HandshakeInfo handshake) {
+        return hash(serviceCommands.stream().filter(handshake.commands()::contains));
+    }
+
+    private static int hash(Stream<Integer> numbers) {
+        return numbers.sorted().reduce(0, (sum, number) -> Integer.rotateLeft((sum + number) * 0x9E3779B1, 15));
+    }
+
+    /** Answers the requests for what this node has recorded about a peer. */
+    public void serveRecords(Requests requests) {
+        requests.serve(
+                PeerRecord.TOPIC,
+                id -> CompletableFuture.completedFuture(recordOf(NodeKey.of(new String(id, StandardCharsets.UTF_8)))
+                        .encode()));
+    }
+
+    private PeerRecord recordOf(long key) {
+        NodeMetadata.PeerIdentity peer =
+                metadata.current().peers().getOrDefault(key, new NodeMetadata.PeerIdentity(0, 0, 0));
+        return new PeerRecord(peer.directoryId(), peer.starts(), peer.services(), hash(serviceCommands.stream()));
     }
 
     /**

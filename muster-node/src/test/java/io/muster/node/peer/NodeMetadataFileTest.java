@@ -47,7 +47,7 @@ class NodeMetadataFileTest {
                 false,
                 Map.of(
                         5L,
-                        new NodeMetadata.PeerIdentity(1, 2, 3),
+                        new NodeMetadata.PeerIdentity(1, 2, 3, -4),
                         6L,
                         new NodeMetadata.PeerIdentity(-1, Long.MAX_VALUE, -3)));
         open().write(full);

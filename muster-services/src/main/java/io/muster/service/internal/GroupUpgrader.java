@@ -2,11 +2,13 @@ package io.muster.service.internal;
 
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
+import io.muster.Member;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,9 +47,10 @@ final class GroupUpgrader<C> {
     Runnable start() {
         driver.start(() -> {
             if (reached()) {
-                // Asking now lets the first command of a higher level pass later, while a member is down.
+                // Asking now lets the first command of a higher level pass later, while a member of another release is
+                // down.
                 if (state.appliedLevel() >= state.newestLevel()
-                        || unconfirmed(state.newestLevel()).isEmpty()) {
+                        || levels.unconfirmed(members(), state.newestLevel()).isEmpty()) {
                     driver.stop();
                 }
             } else if (group.leadingTerm() > 0) {
@@ -77,11 +80,11 @@ final class GroupUpgrader<C> {
                 || needed <= group.group().read(Consistency.LINEARIZABLE, options.timeout(), state::appliedLevel)) {
             return;
         }
-        Optional<String> member = unconfirmed(needed);
+        Optional<String> member = levels.unsupported(members(), needed);
         if (member.isPresent()) {
-            // The answer may be on its way, or be from before the member's restart.
+            // The member may be starting.
             Waits.doneUninterruptibly(group.host(), new CompletableFuture<>(), ASK_AGAIN_AFTER);
-            member = unconfirmed(needed);
+            member = levels.unsupported(members(), needed);
         }
         if (member.isPresent()) {
             throw new ServiceException(
@@ -92,8 +95,8 @@ final class GroupUpgrader<C> {
         }
     }
 
-    private Optional<String> unconfirmed(int level) {
-        return levels.unconfirmed(group.node().glance(group.group().name()).members(), level);
+    private List<Member> members() {
+        return group.node().glance(group.group().name()).members();
     }
 
     private boolean reached() {

@@ -2,18 +2,23 @@ package io.muster.service.internal;
 
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.inspect.PeerRecord;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Asks the members whether they apply this build's level of a service's commands. This class is thread-safe.
  *
  * <p>The leader's own check of a command trusts a member that it has not met. That suits a command that the application
- * sends. A service raises its level by itself, so it needs an answer from every member.
+ * sends. A service raises its level by itself, so it needs an answer from every member. For the first use of a feature,
+ * what the members remember of an absent one is enough.
  */
 public final class MemberLevels {
     /** The usual wait for the answers. */
@@ -25,7 +30,12 @@ public final class MemberLevels {
     private final String topic;
     private final byte level;
     private Map<String, CompletableFuture<byte[]>> answers = Map.of();
+    private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+
     private long nextRound;
+
+    /** The last level that a member has answered, and the start of it that was running then. */
+    private record Heard(int level, PeerRecord start) {}
 
     /** Starts to answer the other members. */
     public MemberLevels(MusterNode node, String service, int level) {
@@ -48,18 +58,58 @@ public final class MemberLevels {
 
     /** Returns a member that has not confirmed a level within a given wait. A later call takes later answers. */
     public Optional<String> unconfirmed(List<Member> members, int needed, Duration wait) {
-        List<String> others = members.stream()
-                .filter(member ->
-                        member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
-                .map(Member::id)
-                .toList();
-        Map<String, CompletableFuture<byte[]>> round = ask(others, needed);
-        Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new)), wait);
+
+        Map<String, CompletableFuture<byte[]>> round = ask(others(members), needed);
+        await(node, round.values(), wait);
         return round.entrySet().stream()
                 .filter(answer -> !confirms(answer.getValue(), needed))
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    /** Returns a member that answers with a lower level now, or that is absent and not known to support the level. */
+    Optional<String> unsupported(List<Member> members, int needed) {
+        Map<String, CompletableFuture<byte[]>> round = new TreeMap<>();
+        others(members).forEach(member -> round.put(member, send(member)));
+        await(node, round.values(), Driver.IDLE);
+        Predicate<String> reachable = member -> !round.containsKey(member) || succeeded(round.get(member));
+        return round.entrySet().stream()
+                .filter(answer -> succeeded(answer.getValue())
+                        ? !confirms(answer.getValue(), needed)
+                        : !isRemembered(
+                                answer.getKey(),
+                                needed,
+                                PeerRecords.collect(node, members, reachable, answer.getKey())))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** A member of another release may support the level too. Its answer holds until it starts again. */
+    private boolean isRemembered(String member, int needed, PeerRecords records) {
+        Heard last = heard.get(member);
+        return records.showFullSupport()
+                || (last != null && last.level >= needed && records.latestAre(last.start::isSameStart));
+    }
+
+    private List<String> others(List<Member> members) {
+        return members.stream()
+                .filter(member ->
+                        member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
+                .map(Member::id)
+                .toList();
+    }
+
+    private CompletableFuture<byte[]> send(String member) {
+        return node.requests().send(member, topic, new byte[0], Driver.IDLE);
+    }
+
+    static void await(MusterNode node, Collection<? extends CompletableFuture<?>> answers, Duration wait) {
+        Waits.doneUninterruptibly(
+                node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), wait);
+    }
+
+    static boolean succeeded(CompletableFuture<?> answer) {
+        return answer.isDone() && !answer.isCompletedExceptionally();
     }
 
     /** An answer may be slower than the wait, so a later call takes it. */
@@ -72,15 +122,18 @@ public final class MemberLevels {
         for (String member : members) {
             CompletableFuture<byte[]> known = answers.get(member);
             if (known == null || (due && known.isDone() && !confirms(known, needed))) {
-                known = node.requests().send(member, topic, new byte[0], Driver.IDLE);
+                known = send(member);
+                var unused = known.thenCompose(answer -> PeerRecords.ask(node, node.id(), member)
+                        .thenAccept(start -> heard.put(member, new Heard(answer[0], start))));
             }
             next.put(member, known);
         }
         answers = next;
+        heard.keySet().retainAll(next.keySet());
         return next;
     }
 
     private static boolean confirms(CompletableFuture<byte[]> answer, int needed) {
-        return answer.isDone() && !answer.isCompletedExceptionally() && answer.join()[0] >= needed;
+        return succeeded(answer) && answer.join()[0] >= needed;
     }
 }

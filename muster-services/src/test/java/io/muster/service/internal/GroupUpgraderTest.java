@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class GroupUpgraderTest {
+    private static final String GROUP = "muster-tests";
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
     private final Map<String, Integer> releases = new HashMap<>(Map.of("n1", 3, "n2", 3, "n3", 2));
@@ -41,10 +42,10 @@ class GroupUpgraderTest {
                             id,
                             new ServiceState<>(
                                     "tests", Integer.class, Integer.class, new Logic(new Tables(), releases.get(id))));
-                    return Map.of("g", states.get(id));
+                    return Map.of(GROUP, states.get(id));
                 })
                 .onStart(node -> {
-                    groups.put(node.id(), new ServiceGroup<>(node, "g", states.get(node.id())));
+                    groups.put(node.id(), new ServiceGroup<>(node, GROUP, states.get(node.id())));
                     groups.get(node.id()).startUpgrade(2);
                 })
                 .start();
@@ -81,10 +82,59 @@ class GroupUpgraderTest {
     void aMemberThatHasConfirmedTheLevelMayBeDownAtItsFirstUse() {
         releases.put("n3", 3);
         try (SimNodes sim = start()) {
-            String leader = sim.leader("g");
+            String leader = sim.leader(GROUP);
             sim.crash(leader);
             sim.runFor(SETTLE);
-            assertEquals(3, groups.get(sim.leader("g")).call(3));
+            assertEquals(3, groups.get(sim.leader(GROUP)).call(3));
+        }
+    }
+
+    private static void restart(SimNodes sim, String... ids) {
+        sim.ids().stream().filter(sim::isRunning).toList().forEach(sim::crash);
+        List.of(ids).forEach(sim::restart);
+        sim.runFor(SETTLE);
+    }
+
+    @Test
+    void aMajorityRemembersAnAbsentMemberAcrossRestartsEvenIfOnlyOneHasMetItsUpgrade() {
+        try (SimNodes sim = start()) {
+            releases.put("n3", 3);
+            restart(sim, "n2", "n3");
+            restart(sim, "n1", "n2");
+
+            assertEquals(3, groups.get("n1").call(3));
+        }
+    }
+
+    @Test
+    void aRollbackThatOnlyAnotherMemberHasSeenOverridesWhatTheCallerRemembers() {
+        releases.put("n3", 3);
+        try (SimNodes sim = start()) {
+            releases.put("n3", 2);
+            restart(sim, "n2", "n3");
+            restart(sim, "n1", "n2");
+
+            assertWithheld();
+        }
+    }
+
+    @Test
+    void theAnswerOfAnotherReleaseHoldsUntilItsMemberStartsAgain() {
+        releases.putAll(Map.of("n1", 5, "n2", 5, "n3", 4));
+        try (SimNodes sim = start()) {
+            sim.crash("n3");
+            sim.runFor(SETTLE);
+            assertEquals(3, groups.get("n1").call(3));
+
+            releases.put("n3", 3);
+            sim.restart("n3");
+            sim.runFor(SETTLE);
+            sim.crash("n3");
+            sim.runFor(SETTLE);
+            assertEquals(
+                    "MUSTER-0814",
+                    assertThrows(ServiceException.class, () -> groups.get("n1").call(4))
+                            .code());
         }
     }
 }

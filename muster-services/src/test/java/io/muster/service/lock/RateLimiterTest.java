@@ -12,11 +12,13 @@ import io.muster.service.queue.Rate;
 import io.muster.spi.CommandHandler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -28,6 +30,7 @@ class RateLimiterTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final List<CommandHandler> handlers = new ArrayList<>();
+    private boolean announcesNoCommands;
 
     @AutoClose
     private final ServiceCluster cluster = new ServiceCluster(
@@ -35,10 +38,19 @@ class RateLimiterTest {
             Map.of(),
             handler -> {
                 handlers.add(handler);
-                return handler;
+                return announcesNoCommands ? withoutCommands(handler) : handler;
             },
             services -> {},
             Service.LOCKS);
+
+    /** Returns a handler whose node does not tell its peers which levels it supports. */
+    private static CommandHandler withoutCommands(CommandHandler handler) {
+        return (CommandHandler) Proxy.newProxyInstance(
+                CommandHandler.class.getClassLoader(),
+                new Class<?>[] {CommandHandler.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("commands") ? Set.of() : method.invoke(handler, arguments));
+    }
 
     private RateLimiter limiter(String node, String rate) {
         return cluster.on(node).locks().rateLimiter("partner", Rate.parse(rate));
@@ -190,6 +202,11 @@ class RateLimiterTest {
     @Test
     void whileAMemberIsUnknownANewPeriodIsServedWithinBothRates() {
         assertTrue(limiter("n1", "10/2s").tryAcquire());
+        cluster.sim().crash("n3");
+        announcesNoCommands = true;
+        cluster.sim().restart("n3");
+        announcesNoCommands = false;
+        cluster.sim().runFor(Duration.ofSeconds(2));
         cluster.sim().crash("n3");
         cluster.sim().crash("n2");
         cluster.sim().restart("n2");
