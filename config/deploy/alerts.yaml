@@ -1,4 +1,5 @@
 # Prometheus alert rules. They assume one scrape job per Muster cluster.
+# Each kind of problem has a rule, whose annotation "remedy" names its section in the manual.
 groups:
   - name: muster
     rules:
@@ -9,6 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: "Group {{ $labels.group }} has no leader. Check that a majority is running and connected."
+          remedy: problems.md#no-quorum
 
       - alert: MusterMemberUnreachable
         expr: muster_members_healthy < on (job, instance) max by (job, instance) (muster_raft_voters)
@@ -17,6 +19,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not reach all voters. Check the network and stopped nodes."
+          remedy: problems.md#node-absent
 
       - alert: MusterReplicasDiverged
         expr: muster_diverged > 0
@@ -25,6 +28,7 @@ groups:
           severity: critical
         annotations:
           summary: "Group {{ $labels.group }} differs on {{ $labels.instance }}. Its log names the write that is not deterministic."
+          remedy: problems.md#fork
 
       - alert: MusterWriteFailed
         expr: increase(muster_apply_stops_total[10m]) > 0
@@ -40,6 +44,7 @@ groups:
           severity: critical
         annotations:
           summary: "Two builds may have applied {{ $labels.write }} of group {{ $labels.group }} differently on {{ $labels.instance }}. See MUSTER-0608."
+          remedy: problems.md#fork
 
       - alert: MusterWriteReplayed
         expr: muster_replayed_write > 0
@@ -49,6 +54,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has replayed {{ $labels.write }} of group {{ $labels.group }} with changed code. See MUSTER-0621."
+          remedy: problems.md#fork
 
       - alert: MusterReleaseWaiting
         expr: max by (job, group) (muster_release_waiting) > 0
@@ -57,6 +63,7 @@ groups:
           severity: critical
         annotations:
           summary: "The rollout of group {{ $labels.group }} waits for an operator. Run 'muster release status'."
+          remedy: problems.md#switch-waiting
 
       - alert: MusterSwitchPending
         expr: max by (job, group) (muster_release_switch_pending) > 0
@@ -113,6 +120,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has less than 1 GiB free. Free space or grow the volume."
+          remedy: problems.md#budget-filling
 
       - alert: MusterSnapshotsFailing
         expr: increase(muster_snapshot_total{outcome="failed"}[1h]) > 0
@@ -121,6 +129,7 @@ groups:
           severity: warning
         annotations:
           summary: "A snapshot failed on {{ $labels.instance }}, so its log keeps growing. See MUSTER-0204 in its log."
+          remedy: problems.md#snapshot-failing
 
       - alert: MusterOverloaded
         expr: rate(muster_overload_refused_total[5m]) > 0
@@ -137,6 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.group }} on {{ $labels.instance }} is over 80 % full. Remove states or raise muster.shard.max-bytes; see MUSTER-0869."
+          remedy: problems.md#budget-filling
 
       - alert: MusterTaskNotRunning
         expr: max by (job, kind) (muster_tasks_not_running) > 0
@@ -145,6 +155,7 @@ groups:
           severity: critical
         annotations:
           summary: "No node runs a {{ $labels.kind }}. See GET tasks of the management API, and deploy, repair or remove it."
+          remedy: problems.md#task-not-running
 
       - alert: MusterWorkAwaitsCode
         expr: muster_work_awaiting_code > 0
@@ -153,6 +164,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has work that its build cannot run. See MUSTER-0970 in its log."
+          remedy: problems.md#stranded-work
 
       - alert: MusterRelayStalled
         expr: muster_relays_stalled > 0
@@ -161,6 +173,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot deliver messages between groups. See MUSTER-0868 in its log."
+          remedy: problems.md#relay-stalled
 
       - alert: MusterActivitiesAbandoned
         expr: muster_activities_abandoned > 0
@@ -177,6 +190,7 @@ groups:
           severity: critical
         annotations:
           summary: "The certificate of {{ $labels.instance }} has less than 7 days left. Replace its files."
+          remedy: problems.md#credentials-expiring
 
       - alert: MusterCredentialsUnusable
         expr: muster_tls_reload_failing > 0
@@ -185,3 +199,94 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot load its new credentials. Correct the files before it restarts; see MUSTER-0722 in its log."
+          remedy: problems.md#credentials-expiring
+
+      - alert: MusterNoQuorum
+        expr: muster_problems{kind="no-quorum"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reaches no majority of the voters. Run 'muster status' for the cause."
+          remedy: problems.md#no-quorum
+
+      - alert: MusterNodeUnready
+        expr: muster_problems{kind="node-unready"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is not ready. Run 'muster status' for the cause."
+          remedy: problems.md#node-unready
+
+      - alert: MusterBudgetFilling
+        expr: muster_problems{kind="budget-filling"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A limit of {{ $labels.instance }} is nearly reached, or soon will be. Run 'muster status' for the cause."
+          remedy: problems.md#budget-filling
+
+      - alert: MusterBackupFailing
+        expr: max by (job) (muster_problems{kind="backup-failing"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last scheduled backup has failed. Run 'muster status' for the cause."
+          remedy: problems.md#backup-failing
+
+      - alert: MusterCredentialsExpiring
+        expr: muster_problems{kind="credentials-expiring"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Credentials of {{ $labels.instance }} expire soon, or cannot be loaded. Run 'muster status' for the cause."
+          remedy: problems.md#credentials-expiring
+
+      - alert: MusterParkedWork
+        expr: max by (job) (muster_problems{kind="parked-work"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Executions are parked. Run 'muster status' for the cause."
+          remedy: problems.md#parked-work
+
+      - alert: MusterFailedWork
+        expr: max by (job) (muster_problems{kind="failed-work"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Workflows or jobs have failed. Run 'muster status' for the cause."
+          remedy: problems.md#failed-work
+
+      - alert: MusterEntityDeadLetters
+        expr: max by (job) (muster_problems{kind="entity-dead-letters"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Calls to entities have become dead letters. Run 'muster status' for the cause."
+          remedy: problems.md#entity-dead-letters
+
+      - alert: MusterOutboxDeadLetters
+        expr: max by (job) (muster_problems{kind="outbox-dead-letters"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster has refused rows of the outbox. Run 'muster status' for the cause."
+          remedy: problems.md#outbox-dead-letters
+
+      - alert: MusterNodeWarning
+        expr: muster_problems{kind="node-warning"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The status of {{ $labels.instance }} has a warning. Run 'muster status' for the cause."
+          remedy: problems.md#node-warning

@@ -47,6 +47,32 @@ tests:
         values: 1x30
       - series: 'muster_release_in_force{job="stock",instance="n1"}'
         values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="no-quorum"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-unready"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="budget-filling"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="backup-failing"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="credentials-expiring"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="parked-work"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="failed-work"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-warning"}'
+        values: 1x30
+      - series: 'muster_relays_stalled{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_tasks_not_running{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
+        values: 1x30
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -69,6 +95,19 @@ tests:
           - {labels: '{alertname="MusterOverloaded"}', value: 1}
           - {labels: '{alertname="MusterCertificateExpiring"}', value: 1}
           - {labels: '{alertname="MusterCredentialsUnusable"}', value: 1}
+          - {labels: '{alertname="MusterNoQuorum"}', value: 1}
+          - {labels: '{alertname="MusterNodeUnready"}', value: 1}
+          - {labels: '{alertname="MusterBudgetFilling"}', value: 1}
+          - {labels: '{alertname="MusterBackupFailing"}', value: 1}
+          - {labels: '{alertname="MusterCredentialsExpiring"}', value: 1}
+          - {labels: '{alertname="MusterParkedWork"}', value: 1}
+          - {labels: '{alertname="MusterFailedWork"}', value: 1}
+          - {labels: '{alertname="MusterEntityDeadLetters"}', value: 1}
+          - {labels: '{alertname="MusterOutboxDeadLetters"}', value: 1}
+          - {labels: '{alertname="MusterNodeWarning"}', value: 1}
+          - {labels: '{alertname="MusterRelayStalled"}', value: 1}
+          - {labels: '{alertname="MusterTaskNotRunning"}', value: 1}
+          - {labels: '{alertname="MusterWorkAwaitsCode"}', value: 1}
   - interval: 1m
     input_series:
       - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
@@ -97,6 +136,32 @@ tests:
         values: 0x30
       - series: 'muster_release_in_force{job="stock",instance="n1"}'
         values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="no-quorum"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-unready"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="budget-filling"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="backup-failing"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="credentials-expiring"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="parked-work"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="failed-work"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-warning"}'
+        values: 0x30
+      - series: 'muster_relays_stalled{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_tasks_not_running{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
+        values: 0x30
     promql_expr_test:
       - expr: ALERTS
         eval_time: 20m

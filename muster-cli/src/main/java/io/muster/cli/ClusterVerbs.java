@@ -3,6 +3,9 @@ package io.muster.cli;
 import io.muster.Administration;
 import io.muster.Backup;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.operations.OperationSender;
+import io.muster.service.internal.problems.Problem;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +36,18 @@ class ClusterVerbs extends OfflineVerbs {
         super(environment, out, err);
     }
 
-    @Command(name = "status", description = "Shows a node and its groups; exits with 5 if it is not ready.")
+    @Command(
+            name = "status",
+            description = "Shows a node, the cluster's problems and the groups; exits with 5 if the node is not ready.")
     int status() {
         NodeInfo node = client().node();
-        output.either(node, () -> {
+        List<Problem> problems = problems();
+        Map<String, @Nullable Object> fields = Json.fields(node);
+        fields.put("problems", problems);
+        output.either(fields, () -> {
             output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
                     + node.reason().map(reason -> " is not ready: " + reason).orElse(" is ready"));
+            problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
             output.table(
                     node.groups(),
                     "group",
@@ -47,7 +57,8 @@ class ClusterVerbs extends OfflineVerbs {
                     "commit=commitIndex",
                     "applied=appliedIndex",
                     "snapshot=snapshotIndex");
-            releases().forEach(status -> output.line(ReleaseVerbs.summary(status)));
+            ifOffered(() -> client().releaseOperations().status())
+                    .forEach(status -> output.line(ReleaseVerbs.summary(status)));
             node.groups().stream()
                     .flatMap(group -> Stream.ofNullable(group.warning()))
                     .distinct()
@@ -56,9 +67,13 @@ class ClusterVerbs extends OfflineVerbs {
         return node.reason().isEmpty() ? 0 : MusterCli.UNHEALTHY;
     }
 
-    private List<Administration.ReleaseStatus> releases() {
+    List<Problem> problems() {
+        return ifOffered(() -> client().unwrap(OperationSender.class).list(Problem.class, Operation.PROBLEMS.with()));
+    }
+
+    private static <T> List<T> ifOffered(Supplier<List<T>> call) {
         try {
-            return client().releaseOperations().status();
+            return call.get();
         } catch (ManagementException e) {
             // An older version of Muster lacks the route.
             if (e.status() == 404) {

@@ -2,7 +2,7 @@ package io.muster.cli;
 
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
-import io.muster.service.internal.operations.Requests;
+import io.muster.service.internal.operations.OperationSender;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -53,6 +53,6 @@ final class DeclaredVerb implements Runnable {
                 .toArray();
         cli.output.change(
                 done.formatted(values),
-                () -> cli.client().unwrap(Requests.class).run(operation.with(values)));
+                () -> cli.client().unwrap(OperationSender.class).run(operation.with(values)));
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.MemberChange;
+import io.muster.service.internal.problems.ProblemKind;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -9,13 +10,13 @@ import picocli.CommandLine.Parameters;
 /** The verb {@code members}. */
 @Command(name = "members", description = "Lists or changes the members.")
 final class MemberVerbs implements Runnable {
-    private final CommonOptions cli;
+    private final ClusterVerbs cli;
 
     @Option(names = "--group", paramLabel = "GROUP", description = "The group to list; by default the main group.")
     @Nullable
     String group;
 
-    MemberVerbs(CommonOptions cli) {
+    MemberVerbs(ClusterVerbs cli) {
         this.cli = cli;
     }
 
@@ -31,6 +32,12 @@ final class MemberVerbs implements Runnable {
                 "contact-ms=lastContactMillis",
                 "rtt-us=roundTripMicros",
                 "labels");
+        // The state is that of the log, which says nothing about readiness.
+        if (!cli.json) {
+            cli.problems().stream()
+                    .filter(problem -> problem.is(ProblemKind.NODE_UNREADY))
+                    .forEach(problem -> cli.output.note(problem.summary()));
+        }
     }
 
     @Command(name = "add", description = "Adds a node to all groups.")

@@ -44,6 +44,9 @@ final class TestNode implements AutoCloseable {
     static final String ADMIN = "admin-0123456789abcdef0123456789abcdef";
     static final String MONITOR = "monitor-0123456789abcdef0123456789abcdef";
     static final String SECRET = "secret-0123456789abcdef0123456789abcdef";
+    /** A setting of the tests that adds the outbox. */
+    static final String OUTBOX = "test.outbox";
+
     static final AtomicInteger REPORTS = new AtomicInteger();
     static final AtomicBoolean MAIL_WORKS = new AtomicBoolean();
     static final List<String> SENT = new CopyOnWriteArrayList<>();
@@ -111,9 +114,12 @@ final class TestNode implements AutoCloseable {
                 "muster.management.admin-token", "old-0123456789abcdef0123456789abcdef, " + ADMIN,
                 "muster.management.monitor-token", MONITOR));
         all.putAll(own);
+        boolean outbox = all.remove(OUTBOX) != null;
         MusterNode.Builder builder = MusterNode.builder().group("default", machine == null ? sum : machine);
         all.forEach(builder::property);
-        services = Services.start(builder, Service.LOCKS, Service.ENTITIES, Service.WORKFLOWS);
+        services = outbox
+                ? Services.start(builder, Service.ENTITIES, Service.WORKFLOWS, Service.OUTBOX)
+                : Services.start(builder, Service.LOCKS, Service.ENTITIES, Service.WORKFLOWS);
         ManagementApi api = new ManagementApi(
                 services, key -> Optional.ofNullable(all.get(key)).map(value -> new Setting(key, value, "test")));
         services.schedules().register("report", Schedule.every(Duration.ofDays(1)), run -> REPORTS.incrementAndGet());

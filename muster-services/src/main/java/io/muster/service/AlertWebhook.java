@@ -1,12 +1,16 @@
 package io.muster.service;
 
 import io.muster.ClusterEvent;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventFilter;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.problems.ProblemChanges;
+import io.muster.service.internal.problems.ProblemMonitor;
 import java.lang.System.Logger.Level;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -27,16 +31,20 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Posts selected events of a node in batches. It has its own thread, and a listener that only fills a queue. */
+/** Posts selected events and problems in batches. It has its own thread, and a listener that only fills a queue. */
 final class AlertWebhook {
     static final int QUEUE = 1024;
     private static final int BATCH = 100;
     private static final int PAUSE_UNITS_MAX = 60;
     private static final int TIMEOUT_UNITS = 10;
+    private static final int LOOK_UNITS = 2;
+    private static final int LASTING_UNITS = 10;
+    private static final String PROBLEM = "Problem";
+    private static final String SOLVED = "ProblemSolved";
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
     private static final String EVENTS = ServiceKeys.ALERTS_EVENTS.name();
     private static final String DEFAULT_EVENTS = "QuorumLost, QuorumRegained, MemberSuspected, StorageFailed,"
-            + " ApplyHalted, Diverged, SnapshotFailed, DiskLow, DiskRecovered, Custom";
+            + " ApplyHalted, Diverged, SnapshotFailed, DiskLow, DiskRecovered, Custom, Problem, ProblemSolved";
 
     private record Alert(Instant time, String type, String summary, Map<String, @Nullable Object> fields) {}
 
@@ -48,6 +56,7 @@ final class AlertWebhook {
     private final BlockingQueue<Alert> queue = new ArrayBlockingQueue<>(QUEUE);
     private final AtomicLong missed = new AtomicLong();
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private volatile IntConsumer onDrop = count -> {};
     private volatile @Nullable Thread sender;
 
     private AlertWebhook(WebhookEndpoint endpoint, MusterConfig config, Duration unit) {
@@ -56,7 +65,8 @@ final class AlertWebhook {
         this.unit = unit;
         this.attempts = config.get(ServiceKeys.ALERTS_ATTEMPTS);
         try {
-            this.filter = new EventFilter(config.get(ServiceKeys.ALERTS_EVENTS).orElse(DEFAULT_EVENTS));
+            this.filter =
+                    new EventFilter(config.get(ServiceKeys.ALERTS_EVENTS).orElse(DEFAULT_EVENTS), PROBLEM, SOLVED);
         } catch (IllegalArgumentException e) {
             throw WebhookEndpoint.rejected(EVENTS, String.valueOf(e.getMessage()));
         }
@@ -74,27 +84,60 @@ final class AlertWebhook {
     void start(MusterNode node) {
         LongAdder sent = node.telemetry().counter("muster_alerts_total{outcome=\"sent\"}");
         LongAdder dropped = node.telemetry().counter("muster_alerts_total{outcome=\"dropped\"}");
-        IntConsumer onDrop = count -> {
+        onDrop = count -> {
             dropped.add(count);
             missed.addAndGet(count);
         };
-        node.listen(event -> offer(event, node.host().clock().instant(), onDrop));
+        node.listen(event -> offer(event, node.host().clock().instant()));
         // Not a thread of the host: it waits for a real socket, which a simulated task must not do.
-        sender = Thread.ofPlatform().daemon().name("muster-alerts").start(() -> run(sent, onDrop));
+        sender = Thread.ofPlatform().daemon().name("muster-alerts").start(() -> run(sent));
     }
 
-    private void offer(ClusterEvent event, Instant time, IntConsumer onDrop) {
+    boolean postsProblems() {
+        return filter.accepts(PROBLEM, Map.of()) || filter.accepts(SOLVED, Map.of());
+    }
+
+    /** Posts the problems that last, including those from before the start, and their ends. */
+    void watch(ProblemMonitor monitor, Host host) {
+
+        ProblemChanges changes = new ProblemChanges(identity.id(), unit.multipliedBy(LASTING_UNITS));
+        AtomicLong nextLook = new AtomicLong(host.nanoTime());
+        Driver driver = Driver.dedicated(host, "muster-alert-problems");
+        driver.start(() -> {
+            if (isStopping()) {
+                driver.stop();
+            } else if (!Waits.left(host, nextLook.get()).isPositive()) {
+                for (ProblemChanges.Change change : changes.update(monitor.view(), host.nanoTime())) {
+                    Map<String, @Nullable Object> fields = Json.fields(change.problem());
+                    fields.remove("example");
+                    offer(new Alert(
+                            host.clock().instant(),
+                            change.solved() ? SOLVED : PROBLEM,
+                            (change.solved() ? "Solved: " : "")
+                                    + change.problem().summary(),
+                            fields));
+                }
+                nextLook.set(Waits.deadline(host, unit.multipliedBy(LOOK_UNITS)));
+            }
+            return unit;
+        });
+    }
+
+    private void offer(ClusterEvent event, Instant time) {
         String type = event.getClass().getSimpleName();
-        Map<String, @Nullable Object> fields = Json.fields((Record) event);
-        if (!isStopping() && filter.accepts(type, fields)) {
-            String summary = event instanceof ClusterEvent.Custom custom ? custom.name() : type + " " + event.node();
-            while (!queue.offer(new Alert(time, type, summary, fields))) {
+        String summary = event instanceof ClusterEvent.Custom custom ? custom.name() : type + " " + event.node();
+        offer(new Alert(time, type, summary, Json.fields((Record) event)));
+    }
+
+    private void offer(Alert alert) {
+        if (!isStopping() && filter.accepts(alert.type(), alert.fields())) {
+            while (!queue.offer(alert)) {
                 onDrop.accept(queue.poll() == null ? 0 : 1);
             }
         }
     }
 
-    private void run(LongAdder sent, IntConsumer onDrop) {
+    private void run(LongAdder sent) {
         HttpClient http = WebhookEndpoint.newClient();
         try {
             // The pause gathers the events that all groups have at the same moment.

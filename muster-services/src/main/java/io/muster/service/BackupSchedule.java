@@ -5,7 +5,12 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.masking.Redaction;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.Schedule;
+import io.muster.service.schedule.internal.ScheduleService;
 import java.lang.System.Logger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The schedule that the keys {@code muster.backup.*} describe. */
 record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets targets) {
+    private static final String NAME = "muster-backup";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     static Optional<BackupSchedule> of(MusterConfig config) {
@@ -42,7 +48,7 @@ record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets ta
     }
 
     void register(Services services) {
-        services.schedules().register("muster-backup", times, run -> {
+        services.schedules().register(NAME, times, run -> {
             try {
                 write(services);
             } catch (MusterException e) {
@@ -50,6 +56,23 @@ record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets ta
                 throw e;
             }
         });
+    }
+
+    /** Returns the problem of a last run that has failed, on whichever node. */
+    static List<Problem> problems(Services services) {
+        return ((ScheduleService) services.schedules())
+                        .lastRun(NAME)
+                        .filter(run -> run.outcome() != RunRecord.Outcome.OK)
+                        .map(run -> ProblemKind.BACKUP_FAILING.inCluster(
+                                "",
+                                run.outcome() == RunRecord.Outcome.LOST
+                                        ? "its node stopped during the last backup"
+                                        : "the last backup failed with "
+                                                + Redaction.withoutPaths(Redaction.withoutValues(run.detail())),
+                                1,
+                                "on " + run.node() + " at " + run.from() + ": " + run.detail()))
+                        .stream()
+                        .toList();
     }
 
     private void write(Services services) throws InterruptedException {

@@ -16,6 +16,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.internal.stalls.Stalls;
@@ -90,6 +91,7 @@ public final class Services implements AutoCloseable {
     private final Optional<AlertWebhook> alerts;
     private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
+    private volatile @Nullable ProblemMonitor problems;
     private volatile boolean ownsNode;
 
     private Services(MusterConfig config, Collection<Service> services) {
@@ -211,6 +213,8 @@ public final class Services implements AutoCloseable {
             tasks().addGauges(running.telemetry());
             backups.ifPresent(schedule -> schedule.register(this));
         }
+        problems = ServiceProblems.start(
+                this, running, alerts, Stream.concat(shardsAnd(modules.values()), Stream.of(stalls)));
     }
 
     /**
@@ -365,7 +369,7 @@ public final class Services implements AutoCloseable {
      * @throws ClassCastException if there is no such object
      */
     public <T> T unwrap(Class<T> type) {
-        return type.cast(database);
+        return type.cast(type == ProblemMonitor.class ? Objects.requireNonNull(problems, "not started") : database);
     }
 
     /**
@@ -432,7 +436,7 @@ public final class Services implements AutoCloseable {
         if (draining.compareAndSet(false, true)) {
             known.prepareToClose();
             CompletableFuture<?>[] all = shardsAnd(modules.values())
-                    .map(module -> startDrain(module, host, grace))
+                    .map(module -> module.startDrain(host, grace))
                     .toArray(CompletableFuture<?>[]::new);
             try {
                 Waits.doneUninterruptibly(host, CompletableFuture.allOf(all), grace.plus(AFTER_GRACE));
@@ -441,18 +445,6 @@ public final class Services implements AutoCloseable {
             }
         }
         Waits.doneUninterruptibly(host, drained, grace.plus(AFTER_GRACE));
-    }
-
-    private static CompletableFuture<Boolean> startDrain(ServiceModule module, Host host, Duration grace) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        host.system().start("muster-drain", () -> {
-            try {
-                module.drain(grace);
-            } finally {
-                done.complete(true);
-            }
-        });
-        return done;
     }
 
     /** {@return whether this node has stopped taking work, through {@link #drain} or {@link #close}} */

@@ -1,9 +1,11 @@
 package io.muster.service.internal;
 
+import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The groups and drivers of one service, for one start of a node. */
 public interface ServiceModule {
@@ -21,4 +23,17 @@ public interface ServiceModule {
 
     /** Ends the drivers of a drained module within a bounded time, while the node still runs. */
     void stop();
+
+    /** Runs {@link #drain} on a thread of its own, and returns a future of its end. */
+    default CompletableFuture<Boolean> startDrain(Host host, Duration grace) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        host.system().start("muster-drain", () -> {
+            try {
+                drain(grace);
+            } finally {
+                done.complete(true);
+            }
+        });
+        return done;
+    }
 }

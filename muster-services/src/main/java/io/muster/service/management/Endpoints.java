@@ -6,7 +6,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.json.Json;
 import io.muster.service.internal.operations.Operation;
-import io.muster.service.internal.operations.Requests;
+import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.management.internal.ManagementApi;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a request to the first of several nodes that runs and takes it. */
 record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout, Consumer<String> warnings)
-        implements Requests {
+        implements OperationSender {
     /** Lets the node report its own timeout, which says more. */
     private static final Duration MARGIN = Duration.ofSeconds(5);
 

@@ -9,11 +9,17 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardModule;
 import io.muster.spi.CommandHandler;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +29,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the entities of one node on its shards. */
-public final class EntityModule implements ServiceModule {
+public final class EntityModule implements ServiceModule, ProblemSource {
+    /** The dead letters of a shard whose failures are read for the list of problems. */
+    private static final int SAMPLE = 100;
+
     private final ShardModule shards;
     private final SqlSteps sql;
     private final CallContexts contexts;
@@ -127,6 +136,27 @@ public final class EntityModule implements ServiceModule {
             });
         }
         return response.thenApply(DirectResponse.CODEC::encode);
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        PartClient<Inboxes, InboxCommand, Inboxes.Receipt> client = shards.client(Inboxes.PART);
+        var page = new InboxQueries.Page(StoredMessage.State.DEAD, "", null, findings.wantsCauses() ? SAMPLE : 0);
+        ProblemKind kind = ProblemKind.ENTITY_DEAD_LETTERS;
+        for (ShardId shard : client.layout().all()) {
+            findings.addIfHeld("messages in " + shard.name(), () -> client.peek(shard, InboxQueries.MESSAGES, page)
+                    .map(dead -> {
+                        List<Problem> sample = dead.messages().stream()
+                                .map(letter -> kind.inCluster(
+                                        letter.call().to().type(), Causes.of(letter.failure()), 1, letter.failure()))
+                                .toList();
+                        // A second look may count letters that are newer than the page.
+                        return sample.size() < page.limit()
+                                ? sample
+                                : Findings.sampled(
+                                        kind, "", client.peek(shard, inboxes -> inboxes.count(page.state())), sample);
+                    }));
+        }
     }
 
     /** Returns the entities of the started node. */

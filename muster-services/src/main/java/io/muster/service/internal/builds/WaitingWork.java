@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,6 +199,12 @@ public final class WaitingWork {
                 .limit(LISTED_MAX)
                 .map(work -> describe(work, 0))
                 .toList();
+    }
+
+    /** Returns the names of the work that has waited for some time, by what it waits for. */
+    public Map<String, List<String>> namesByCause() {
+        return olderThan(REPORTED_AFTER).stream()
+                .collect(Collectors.groupingBy(Work::lacking, Collectors.mapping(Work::name, Collectors.toList())));
     }
 
     private static String describe(Work work, int more) {

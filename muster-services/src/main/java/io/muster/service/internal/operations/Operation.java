@@ -24,6 +24,7 @@ public enum Operation {
             .needs(OPERATOR)
             .verb("%s takes shards")),
     NODE(read("node", "", "Describes this node and all its groups.")),
+    PROBLEMS(read("problems", "", "Lists what needs an operator, the most urgent first. It needs no quorum.")),
     MEMBERS(read("members", "group", "Lists the members as the leader sees them, if it is reachable.")),
     LOAD(read("load", "", "Lists the write and commit counters of the members that answer.")),
     MEMBERS_ADD(change(
@@ -116,8 +117,8 @@ public enum Operation {
     TOPICS_SEEK(change("topics/seek", "topic! consumer! offset!", "Moves the checkpoint of a consumer.")),
     TOPICS_DELETE_CONSUMER(
             change("topics/delete-consumer", "topic! consumer!", "Deletes the checkpoint of a consumer.")),
-    DEAD_LETTERS(
-            read("dead-letters", "state after limit", "Lists dead letters, or the stored messages in another state.")),
+    DEAD_LETTERS(read(
+            "dead-letters", "state after limit cause", "Lists dead letters, or the stored messages in another state.")),
     DEAD_LETTERS_REQUEUE(change("dead-letters/requeue", "id!", "Delivers a dead letter again.")
             .verb("%s is queued")),
     DEAD_LETTERS_DROP(
@@ -127,7 +128,8 @@ public enum Operation {
             change("entities/delete-state", "type! id!", "Deletes the saved state of an entity permanently.")
                     .verb("the state of %s %s is deleted")),
     WORKFLOWS(read("workflows", "type state prefix after limit", "Lists executions by type and key.")),
-    WORKFLOWS_SEARCH(read("workflows/search", Declaration.FILTER, "Lists executions, the latest start first.")),
+    WORKFLOWS_SEARCH(
+            read("workflows/search", Declaration.FILTER + " cause", "Lists executions, the latest start first.")),
     WORKFLOWS_COUNTS(read("workflows/counts", "", "Counts the executions by type and state.")),
     WORKFLOWS_TYPES(
             read("workflows/types", "", "Lists this node's workflows, with the types of their inputs and signals.")),
@@ -159,7 +161,7 @@ public enum Operation {
             .verb("the execution is deleted")),
     WORKFLOWS_APPLY(change(
             "workflows/apply",
-            "action! dryRun all " + Declaration.FILTER,
+            "action! dryRun all cause " + Declaration.FILTER,
             "Retries, cancels or terminates the executions on one page of a search.")),
     WORKFLOWS_START(change(
             "workflows/start",
@@ -204,8 +206,8 @@ public enum Operation {
     STORED_SCHEDULES_DELETE(
             change("stored-schedules/delete", "name!", "Removes a stored schedule; its executions continue.")
                     .verb("%s is deleted")),
-    OUTBOX_DEAD_LETTERS(
-            read("outbox/dead-letters", "after limit", "Lists the rows of the outbox that the cluster has refused.")),
+    OUTBOX_DEAD_LETTERS(read(
+            "outbox/dead-letters", "after limit cause", "Lists the rows of the outbox that the cluster has refused.")),
     OUTBOX_RETRY(change("outbox/retry", "id!", "Relays a dead letter of the outbox again.")
             .verb("%s is due")),
     OUTBOX_DROP(change(

@@ -6,6 +6,11 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.masking.Redaction;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The relays of one node that have work and make no progress. It reports them in the log, in health data and in a
  * metric. This class is thread-safe.
  */
-public final class Stalls {
+public final class Stalls implements ProblemSource {
     /** An election or a backup holds a relay up for less than this. */
     private static final Duration TOLERATED = Duration.ofSeconds(15);
 
@@ -74,6 +79,29 @@ public final class Stalls {
         List<String> all = new ArrayList<>(stalledRelays());
         all.addAll(waiting.reported());
         return List.copyOf(all);
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        findings.addOwn("relays", this::stalledProblems);
+        findings.addOwn("waiting work", () -> waiting.namesByCause().entrySet().stream()
+                .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
+                        "",
+                        "MUSTER-0970 waiting for " + Redaction.withoutValues(cause.getKey()),
+                        cause.getValue().size(),
+                        cause.getValue().getFirst()))
+                .toList());
+    }
+
+    private synchronized List<Problem> stalledProblems() {
+        return stalls.entrySet().stream()
+                .filter(stall -> stall.getValue().reported())
+                .map(stall -> ProblemKind.RELAY_STALLED.inCluster(
+                        stall.getKey(),
+                        "MUSTER-0868 it makes no progress, and keeps its messages",
+                        1,
+                        stall.getValue().reason()))
+                .toList();
     }
 
     private synchronized List<String> stalledRelays() {

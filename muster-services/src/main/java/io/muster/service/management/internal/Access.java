@@ -6,9 +6,13 @@ import io.muster.auth.JwtVerifier;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies callers by bearer token or by the container's roles. */
-final class Access {
+final class Access implements ProblemSource {
+    private static final Duration EXPIRY_NOTICE = Duration.ofDays(7);
     private static final Map<String, Level> LEVELS = Stream.of(Operation.values())
             .map(Operation::declaration)
             .collect(Collectors.toUnmodifiableMap(
@@ -161,6 +166,24 @@ final class Access {
                             + Names.shown(grant.nodes().toString(), 200));
         }
         return new Caller(grant.name(), grant.level(), true);
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        if (file != null) {
+            TokensFile tokens = file;
+            Instant now = node.host().clock().instant();
+            findings.addOwn("tokens", () -> Stream.concat(
+                            tokens.faults().stream()
+                                    .map(fault -> ProblemKind.CREDENTIALS_EXPIRING.onNode(node.id(), "", fault)),
+                            tokens.expiring(now.plus(EXPIRY_NOTICE)).stream()
+                                    .map(grant -> ProblemKind.CREDENTIALS_EXPIRING.onNode(
+                                            node.id(),
+                                            grant.name(),
+                                            "it " + (grant.expiry().isAfter(now) ? "expires" : "expired") + " at "
+                                                    + grant.expiry())))
+                    .toList());
+        }
     }
 
     /** Returns the lowest level that may call a route. */

@@ -10,6 +10,8 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.json.Json;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.Setting;
 import java.io.InputStream;
@@ -44,9 +46,19 @@ public final class ManagementApi {
             "queues.js",
             "jobs.js",
             "beans.js",
+            "problems.js",
+            "selection.js",
+            "letters.js",
             "stored-schedules.js");
-    private static final Map<String, String> FILES =
-            Map.of("index.html", "text/html", "app.css", "text/css", "icon.svg", "image/svg+xml");
+    private static final Map<String, String> FILES = Map.of(
+            "index.html",
+            "text/html",
+            "app.css",
+            "text/css",
+            "icon.svg",
+            "image/svg+xml",
+            "problems.md",
+            "text/markdown");
 
     private final Map<String, Route> routes = new TreeMap<>();
     private final MusterNode node;
@@ -91,6 +103,11 @@ public final class ManagementApi {
         all.addAll(new ServiceRoutes(services).routes());
         all.addAll(new InspectionRoutes(services).routes());
         all.addAll(new BeanRoutes(node).routes());
+        ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
+        problems.add(access);
+        all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems().stream()
+                .map(problem -> in.caller.level() == Access.Level.ADMIN ? problem : problem.withoutExample())
+                .toList()));
         all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
         all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
                 .filter(EventLog.filter(in.text("type")))

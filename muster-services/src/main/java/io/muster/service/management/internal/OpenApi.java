@@ -20,6 +20,7 @@ final class OpenApi {
                     "timeout",
                     "Limit of a change of members or leaders, a snapshot, a backup or a request; 30s by default."),
             Map.entry("group", "A group name."),
+            Map.entry("cause", "The cause of a problem; selects the failures that have it."),
             Map.entry("attribute", "name=value; it may be repeated."),
             Map.entry("input", "JSON text in the query, or any value as a member of the body."),
             Map.entry("value", "JSON text in the query, or any value as a member of the body."),

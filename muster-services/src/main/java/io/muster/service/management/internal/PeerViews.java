@@ -5,6 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.NodeLoad;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 
 /** Asks other members for what only they know, so that every node can show the whole cluster. */
 final class PeerViews {
-    private static final String STATUS = "muster.management.status";
+    private static final String STATUS = ProblemMonitor.STATUS_TOPIC;
     private static final String LOAD = "muster.management.load";
     private static final String RELEASES = "muster.management.releases";
     private static final Duration TIMEOUT = Duration.ofMillis(500);

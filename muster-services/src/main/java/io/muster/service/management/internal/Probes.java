@@ -10,6 +10,7 @@ import io.muster.inspect.ReplicaAccess;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.masking.Redaction;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

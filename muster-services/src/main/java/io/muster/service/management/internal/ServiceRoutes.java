@@ -7,6 +7,7 @@ import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.MessageSecrets;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.masking.Redaction;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
@@ -95,7 +96,13 @@ record ServiceRoutes(Services services) {
 
     private List<StoredMessage> messages(Arguments in) {
         List<StoredMessage> found = MessageSecrets.withheld(
-                entities(), entities().messages(state(in), in.text("after"), in.number("limit", 100)));
+                entities(),
+                CauseFilter.of(in)
+                        .letters(
+                                in,
+                                (after, limit) -> entities().messages(state(in), after, limit),
+                                StoredMessage::messageId,
+                                StoredMessage::failure));
         return in.caller.level() == Access.Level.ADMIN
                 ? found
                 : found.stream().map(ServiceRoutes::withoutValues).toList();

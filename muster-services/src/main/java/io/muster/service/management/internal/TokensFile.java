@@ -65,6 +65,18 @@ final class TokensFile {
         return grant == null || revokes(List.of(grant.name().substring(CALLER.length()))) ? null : grant;
     }
 
+    /** Returns the grants that end before a time and are not revoked. */
+    List<Access.Grant> expiring(Instant before) {
+        return current().grants().values().stream()
+                .filter(grant -> grant.expiry().isBefore(before)
+                        && !revokes(List.of(grant.name().substring(CALLER.length()))))
+                .toList();
+    }
+
+    List<String> faults() {
+        return List.copyOf(current().problems());
+    }
+
     boolean revokes(List<String> ids) {
         return !Collections.disjoint(current().revoked(), ids);
     }

@@ -46,7 +46,7 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                 Route.of(
                         Operation.WORKFLOWS_SEARCH,
                         WorkflowPage.class,
-                        in -> shown(in, workflows.get().search(search(in)))),
+                        in -> shown(in, CauseFilter.of(in).search(workflows.get(), search(in)))),
                 Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows
                         .get()
                         .counts()),
@@ -169,7 +169,9 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
         WorkflowSearch.Action action =
                 in.choice("action", WorkflowSearch.Action.class).orElseThrow();
         WorkflowSearch search = search(in);
-        boolean unfiltered = search.withCursor("").withLimit(100).equals(WorkflowSearch.ALL);
+        CauseFilter cause = CauseFilter.of(in);
+        boolean unfiltered =
+                cause.cause().isEmpty() && search.withCursor("").withLimit(100).equals(WorkflowSearch.ALL);
         // An empty value must not count as consent, as it does for other flags.
         boolean all = in.flag("all") && !in.text("all").isEmpty();
         if (unfiltered && !all) {
@@ -179,7 +181,8 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                     "the filter is empty, so the action would apply to every execution: give a type, a state, an"
                             + " attribute or a time, or confirm with all=true (--all)");
         }
-        return workflows.get().applyToPage(action, search, in.flag("dryRun"));
+        return ((WorkflowClient) workflows.get())
+                .applyToPage(action, search, info -> cause.accepts(info.failure()), in.flag("dryRun"));
     }
 
     private WorkflowViews.Started start(Arguments in) {

@@ -7,6 +7,11 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.outbox.Outbox;
@@ -23,10 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the outbox of one node. It has no group, and is idle until the node has a database. */
-public final class OutboxModule implements ServiceModule {
+public final class OutboxModule implements ServiceModule, ProblemSource {
     private static final String SINGLETON = "muster-outbox";
     private static final String RELAY = "the relay of the outbox";
     private static final int SCAN_MAX = 500;
+    private static final int SAMPLE = 500;
     private static final Duration SCAN_AGAIN = Duration.ofMillis(50);
     private static final Duration SURVEY_EVERY = Duration.ofSeconds(5);
 
@@ -38,6 +44,7 @@ public final class OutboxModule implements ServiceModule {
     private final Stalls stalls;
     private volatile @Nullable Running running;
     private volatile OutboxTable.Survey survey = OutboxTable.Survey.EMPTY;
+    private volatile List<Problem> problems = List.of();
     private boolean registered;
     private long nextSurvey;
 
@@ -135,12 +142,29 @@ public final class OutboxModule implements ServiceModule {
             on.relay().deleteDelivered();
             if (!Waits.left(on.host(), nextSurvey).isPositive()) {
                 report(on.table().survey());
+                problems = deadLetters(on, survey.dead());
                 nextSurvey = Waits.deadline(on.host(), SURVEY_EVERY);
             }
         } catch (ServiceException e) {
             stalls.failed(RELAY, e.getMessage());
         }
         return Driver.IDLE;
+    }
+
+    private static List<Problem> deadLetters(Running on, long count) {
+        ProblemKind kind = ProblemKind.OUTBOX_DEAD_LETTERS;
+        List<Problem> sample = count == 0
+                ? List.of()
+                : on.client().deadLetters("", SAMPLE).stream()
+                        .map(letter -> kind.inCluster(letter.kind(), Causes.of(letter.failure()), 1, letter.failure()))
+                        .toList();
+        return sample.size() < SAMPLE ? sample : Findings.sampled(kind, "", count, sample);
+    }
+
+    /** Reports the latest survey, because the database may not answer. */
+    @Override
+    public void findProblems(Findings findings) {
+        findings.add("outbox", () -> problems);
     }
 
     /** Every node looks at the table, because there is no singleton while the cluster has no quorum. */

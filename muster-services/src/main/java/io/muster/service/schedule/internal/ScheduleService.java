@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Implements {@link ClusterSchedules}. The holder of a schedule's lock runs a {@link ScheduleLoop}. */
-final class ScheduleService implements ClusterSchedules {
+public final class ScheduleService implements ClusterSchedules {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final CoordinationState state;
     private final LockService locks;
@@ -153,6 +153,14 @@ final class ScheduleService implements ClusterSchedules {
             existing(name);
         }
         return rows.stream().map(ScheduleService::toRecord).toList();
+    }
+
+    /** Returns the last run of a schedule in this node's replica. The call needs no quorum. */
+    public Optional<RunRecord> lastRun(String name) {
+        return group.local(() -> state.tasks().records(stored(name))).reversed().stream()
+                .map(ScheduleService::toRecord)
+                .filter(run -> run.outcome() != RunRecord.Outcome.SKIPPED)
+                .findFirst();
     }
 
     private static RunRecord toRecord(TaskTable.RecordRow row) {

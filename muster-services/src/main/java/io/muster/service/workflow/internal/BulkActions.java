@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** Applies an operator's action to the executions on one page of a search. */
 public final class BulkActions {
@@ -25,10 +26,14 @@ public final class BulkActions {
     private BulkActions() {}
 
     static WorkflowSearch.Progress apply(
-            WorkflowEngine engine, WorkflowSearch.Action action, WorkflowSearch search, boolean dryRun) {
+            WorkflowEngine engine,
+            WorkflowSearch.Action action,
+            WorkflowSearch search,
+            Predicate<WorkflowInfo> only,
+            boolean dryRun) {
         WorkflowPage page = engine.search(search);
         List<WorkflowInfo> matched = page.executions().stream()
-                .filter(info -> applies(action, info.state()))
+                .filter(info -> applies(action, info.state()) && only.test(info))
                 .toList();
         List<String> examples = new ArrayList<>();
         int refused = 0;

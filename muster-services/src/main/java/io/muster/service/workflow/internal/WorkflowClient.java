@@ -158,7 +158,13 @@ public final class WorkflowClient implements Workflows {
 
     @Override
     public WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
-        return BulkActions.apply(engine(), action, page, dryRun);
+        return applyToPage(action, page, info -> true, dryRun);
+    }
+
+    /** Like the other {@code applyToPage}, for some of the executions on the page. */
+    public WorkflowSearch.Progress applyToPage(
+            WorkflowSearch.Action action, WorkflowSearch page, Predicate<WorkflowInfo> only, boolean dryRun) {
+        return BulkActions.apply(engine(), action, page, only, dryRun);
     }
 
     @Override

@@ -3,6 +3,8 @@ import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, r
 import { beanData } from './beans.js';
 import { execution } from './execution.js';
 import { jobs } from './jobs.js';
+import { deadLetters, outbox } from './letters.js';
+import { remedy, showProblems } from './problems.js';
 import { queues } from './queues.js';
 import { storedSchedules } from './stored-schedules.js';
 import { workflows } from './workflows.js';
@@ -59,14 +61,21 @@ function charts() {
     .filter(point => Number.isFinite(point.value)), ' ms');
 }
 
-function memberTile(member, main) {
+/** A node can have the whole log and still serve nothing. */
+function memberState(member, problems) {
+  const has = kind => problems.some(problem => problem.kind === kind && problem.node === member.id);
+  if (member.state === 'UNREACHABLE' || has('node-absent')) return 'unreachable';
+  return has('node-unready') ? 'not ready' : ['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state;
+}
+
+function memberTile(member, main, problems) {
   const leads = member.id === main.leaderId;
   const led = state.node.groups.filter(group => group.leaderId === member.id).length;
   const tile = element('section', leads ? 'card leader' : 'card',
     element('h2', '', member.id, badge(leads ? 'leader' : member.role === 'VOTER' ? 'follower' : member.role)),
     element('div', 'muted', [member.address, ...member.labels].join(' · ')),
     element('div', 'facts',
-      fact('Replication', badge(['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state)),
+      fact('State', badge(memberState(member, problems))),
       fact('Lag', member.lag < 0 ? null : member.lag.toLocaleString()),
       fact('Leads', `${led} of ${state.node.groups.length}`),
       actions(!leads && member.role === 'VOTER' && member.state !== 'UNREACHABLE'
@@ -130,11 +139,14 @@ function showReleases(groups) {
 }
 
 async function overview() {
-  const [members, shards, placement, releases, events] = await Promise.all([
-    call('members'), call('shards'), call('placement'), call('releases'),
-    call('events/recent', { after: state.events[0]?.id ?? '' })]);
+  // The problems and the members need no quorum, so they are shown even if another call fails.
+  const rest = Promise.all([call('shards'), call('placement'), call('releases'), call('events/recent', { after: state.events[0]?.id ?? '' })]);
+  rest.catch(() => {});
+  const [problems, members] = await Promise.all([call('problems'), call('members')]);
+  showProblems(problems);
+  show('members', ...members.map(member => memberTile(member, state.node.groups[0], problems)));
+  const [shards, placement, releases, events] = await rest;
   state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
-  show('members', ...members.map(member => memberTile(member, state.node.groups[0])));
   charts();
   showReleases(releases);
   showPlacement(placement);
@@ -208,20 +220,6 @@ async function locks() {
   show('consumer-list', table(tasks.filter(task => task.kind === 'CONSUMER'), 'There are no consumers.', taskColumns));
 }
 
-async function deadLetters() {
-  const letters = await call('dead-letters', { after: state.after.letters ?? '', limit: PAGE });
-  show('letter-list', table(letters, 'There are no dead letters.', {
-    Type: letter => letter.type,
-    Entity: letter => letter.entityId,
-    Method: letter => letter.method,
-    Since: letter => time(letter.since),
-    Deliveries: letter => letter.deliveries,
-    Failure: letter => letter.failure,
-    '': ({ messageId: id }) => actions(
-      ['Requeue', 'dead-letters/requeue', { id }], ['Drop', 'dead-letters/drop', { id }, 'Delete this message permanently?']),
-  }), pager('letters', letters[PAGE - 1]?.messageId));
-}
-
 async function config() {
   const settings = (await call('config')).sort((a, b) => (a.source === 'default') - (b.source === 'default'));
   show('setting-list', table(settings, '', {
@@ -233,6 +231,7 @@ async function config() {
 
 const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
+  { id: 'remedy', tab: 'overview', path: /^#\/remedy\//, draw: remedy },
   { id: 'beans', title: 'Beans', draw: beanData, admin: true },
   { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
   { id: 'execution', tab: 'workflows', path: /^#\/workflows\/[^/]+\/./, draw: execution, service: 'workflows' },
@@ -242,6 +241,7 @@ const VIEWS = [
   { id: 'schedules', title: 'Schedules', draw: schedules, service: 'locks' },
   { id: 'locks', title: 'Locks', draw: locks, service: 'locks' },
   { id: 'dead-letters', title: 'Dead letters', draw: deadLetters, service: 'entities' },
+  { id: 'outbox', title: 'Outbox', draw: outbox, service: 'outbox' },
   { id: 'config', title: 'Configuration', draw: config },
 ];
 
@@ -263,8 +263,9 @@ async function draw() {
   try {
     state.node = await call('node');
     document.body.classList.remove('stale');
-    await frame(state.node).draw();
-    problem = state.node.reason ?? state.node.groups[0].warning ?? '';
+    const view = frame(state.node);
+    await view.draw();
+    problem = view.id === 'overview' ? '' : state.node.reason ?? state.node.groups[0].warning ?? '';
   } catch (error) {
     problem = error.message;
     if (error.status === 401 || error.status === 403) {

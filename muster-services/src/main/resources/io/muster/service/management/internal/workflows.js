@@ -1,6 +1,7 @@
 // The list of executions: counts, search, and actions on all that a filter selects.
 import { PAGE, actions, badge, button, byId, call, element, pager, refresh, show, state, table, time } from './common.js';
 import { repairs, stepsOfRetry } from './execution.js';
+import { Selection, offerCauses } from './selection.js';
 import { attributesOf, openDialog, pageOf } from './send.js';
 
 const EFFECTS = {
@@ -11,6 +12,8 @@ const EFFECTS = {
 const EXAMPLES = 100;
 const PREVIEWS = 20;
 const input = name => byId('workflow-' + name);
+const selection = new Selection(run => `${run.type}/${run.key}`, ({ type, key, ...run }) => [...repairs({ type, key, ...run }),
+  !['RUNNING', 'WAITING', 'PARKED'].includes(run.state) && ['Delete', 'workflows/delete', { type, key }, `Delete ${key}, so that its key is free?`]]);
 let filter = read();
 let job = null;
 
@@ -18,13 +21,13 @@ function read() {
   const instant = name => input(name).value && new Date(input(name).value).toISOString();
   return {
     type: input('type').value.trim(), state: input('state').value, attribute: attributesOf(input('attributes').value),
-    since: instant('since'), before: instant('before'),
+    since: instant('since'), before: instant('before'), cause: input('cause').value,
   };
 }
 
 function changeFilter() {
-  // The list by key has no index of attributes or times.
-  ['attributes', 'since', 'before'].forEach(name => { input(name).disabled = !!input('prefix').value; });
+  // The list by key has no filter for attributes, times or causes.
+  ['attributes', 'since', 'before', 'cause'].forEach(name => { input(name).disabled = !!input('prefix').value; });
   filter = read();
   state.after.workflows = '';
   if (!job?.changing) close();
@@ -113,12 +116,18 @@ function showCounts(counts) {
     }))));
 }
 
+function showCauses(problems) {
+  const kinds = (filter.state ? [filter.state] : ['FAILED', 'PARKED']).map(each => each.toLowerCase() + '-work');
+  offerCauses('workflow-cause', problems.filter(({ kind, subject }) => kinds.includes(kind) && [subject, ''].includes(filter.type)), filter.cause);
+}
+
 /** Opens this view with a filter. An attribute is one name=value, which may contain commas. */
-export function showMatching({ type = '', state: wanted = '', attribute = '' }) {
+export function showMatching({ type = '', state: wanted = '', attribute = '', cause = '' }) {
   byId('workflow-filter').reset();
   input('type').value = type;
   input('state').value = wanted;
   input('attributes').value = attribute;
+  offerCauses('workflow-cause', [], cause);
   changeFilter();
   filter.attribute = attribute ? [attribute] : [];
   location.hash = '#/workflows';
@@ -131,8 +140,11 @@ export async function workflows() {
   show('bulk-actions', actions(...(prefix ? [] : Object.keys(EFFECTS).map(action => button(action + ' matching…', '', () => preview(action))))));
   const [page] = await Promise.all([
     prefix ? call('workflows', { type: filter.type, state: filter.state, prefix, ...paging }) : call('workflows/search', { ...filter, ...paging }),
-    call('workflows/counts').then(showCounts)]).catch(error => { if (error.status === 400) show('executions'); throw error; });
-  show('executions', table(page.executions, 'No execution matches.', {
+    call('workflows/counts').then(showCounts), call('problems').then(showCauses)]).catch(error => { if (error.status === 400) show('executions'); throw error; });
+  const boxes = selection.column(page.executions);
+  show('execution-selection', selection.bar());
+  show('executions', table(page.executions, page.cursor ? 'No execution on this page matches.' : 'No execution matches.', {
+    ...boxes,
     Type: run => run.type,
     Key: run => Object.assign(element('a', 'link', run.key), { href: pageOf(run) }),
     State: run => badge(run.state),

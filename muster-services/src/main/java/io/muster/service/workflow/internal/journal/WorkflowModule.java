@@ -4,6 +4,8 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.StoredSchedules;
@@ -38,7 +40,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
-public final class WorkflowModule implements ServiceModule {
+public final class WorkflowModule implements ServiceModule, ProblemSource {
     private final ShardModule shards;
     private final SqlSteps sql;
     private final ClosedStore store;
@@ -53,7 +55,8 @@ public final class WorkflowModule implements ServiceModule {
             WorkflowClient workflows,
             QueueClient queues,
             JobClient jobs,
-            StoredScheduleClient schedules) {}
+            StoredScheduleClient schedules,
+            WorkProblems problems) {}
 
     /** Returns the parts of a node's shards that have workflows, queues and stored schedules. */
     public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
@@ -116,7 +119,13 @@ public final class WorkflowModule implements ServiceModule {
         JobClient jobs = new JobClient(catalog, workflows);
         StoredScheduleClient schedules =
                 new StoredScheduleClient(shards, catalog, jobs, builtIn.starter()::checkRoom, stalls);
-        started = new Started(engine, workflows, queues, jobs, schedules);
+        started = new Started(
+                engine,
+                workflows,
+                queues,
+                jobs,
+                schedules,
+                new WorkProblems(shards.client(JournalState.PART), builtIn.shards()));
         builtIn.telemetry().gauges(builtIn::count);
         node.telemetry().gauge("muster_workflows_closed_bytes", builtIn::closedBytes);
         builtIn.verifier().start();
@@ -130,6 +139,11 @@ public final class WorkflowModule implements ServiceModule {
 
     private WorkflowEngine engine() {
         return started().engine();
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        started().problems().findProblems(findings);
     }
 
     /** Returns the callers' view. */

@@ -1,4 +1,4 @@
-package io.muster.service.management.internal;
+package io.muster.service.internal.masking;
 
 import java.util.regex.Pattern;
 
@@ -21,7 +21,7 @@ public final class Redaction {
     private Redaction() {}
 
     /** Returns the text of a failure up to the class of its exception, because a message may quote values. */
-    static String withoutValues(String failure) {
+    public static String withoutValues(String failure) {
         String unquoted = QUOTED_ARGUMENTS.matcher(failure).replaceFirst(" with other arguments than the code passes");
         return EXCEPTION_MESSAGE.matcher(unquoted).replaceFirst("$1");
     }

@@ -3,7 +3,7 @@ package io.muster.service.internal.operations;
 import java.util.List;
 
 /** Sends requests to the management API. */
-public interface Requests {
+public interface OperationSender {
     /** Sends a request, and returns the elements of its response. */
     <T> List<T> list(Class<T> type, Operation.Call call);
 

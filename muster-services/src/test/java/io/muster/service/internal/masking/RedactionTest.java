@@ -1,4 +1,4 @@
-package io.muster.service.management.internal;
+package io.muster.service.internal.masking;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

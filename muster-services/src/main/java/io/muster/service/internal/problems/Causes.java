@@ -1,0 +1,37 @@
+package io.muster.service.internal.problems;
+
+import io.muster.service.internal.Names;
+import io.muster.service.internal.masking.Redaction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reduces the text of a failure to its cause, which equal failures share and which a monitor may see. */
+public final class Causes {
+    private static final int LENGTH_MAX = 200;
+    private static final Pattern ATTEMPT = Pattern.compile(" in attempt \\d+");
+    private static final Pattern INNER = Pattern.compile("; caused by ((?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*)(?=[:;]|$)");
+
+    /** Muster's own messages quote the key, which may have no digit. */
+    private static final Pattern KEY = Pattern.compile("'[^']*'|(?<=\\w/)\\S+");
+
+    /** A word with a digit is usually a key or an amount. Error codes, class names and quoted names stay. */
+    private static final Pattern WORD = Pattern.compile(
+            "(MUSTER-\\d{4}|(?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*|(?<=activity )'[^']*')|[\\w-]*\\d[\\w-]*");
+
+    private Causes() {}
+
+    /** Returns the step and the classes of the outermost and the innermost exception, or the reason without figures. */
+    public static String of(String failure) {
+        String outer = ATTEMPT.matcher(Redaction.withoutValues(failure)).replaceFirst("");
+        String keyless = outer.startsWith("MUSTER-") ? KEY.matcher(outer).replaceAll("#") : outer;
+        String cause = Names.shown(
+                WORD.matcher(keyless)
+                        .replaceAll(word -> word.group(1) == null ? "#" : Matcher.quoteReplacement(word.group(1))),
+                LENGTH_MAX);
+        return INNER.matcher(failure)
+                .results()
+                .reduce((earlier, later) -> later)
+                .map(root -> cause + ", caused by " + root.group(1))
+                .orElse(cause.isEmpty() ? "no reason was given" : cause);
+    }
+}

@@ -1,0 +1,128 @@
+package io.muster.service.internal.problems;
+
+import io.muster.ClusterEvent;
+import io.muster.ClusterStatus;
+import io.muster.GroupException;
+import io.muster.Member;
+import io.muster.MusterNode;
+import io.muster.service.internal.masking.Redaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Finds the problems in the status of a node's groups. It takes no lock that a stuck group may hold. Thread-safe. */
+final class NodeProblems {
+    private static final Pattern BEFORE_CODE = Pattern.compile("[.;] (?=MUSTER-\\d{4} )");
+    private static final Map<String, ProblemKind> KINDS = Map.of(
+            "MUSTER-0608", ProblemKind.FORK,
+            "MUSTER-0621", ProblemKind.FORK,
+            "MUSTER-0611", ProblemKind.SWITCH_WAITING,
+            "MUSTER-0612", ProblemKind.SWITCH_WAITING,
+            "MUSTER-0205", ProblemKind.BUDGET_FILLING,
+            "MUSTER-0722", ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0723", ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0725", ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0726", ProblemKind.CREDENTIALS_EXPIRING);
+
+    private final MusterNode node;
+    private final Supplier<Optional<String>> unready;
+    private final Map<String, String> failedSnapshots = new ConcurrentHashMap<>();
+
+    NodeProblems(MusterNode node, Supplier<Optional<String>> unready) {
+        this.node = node;
+        this.unready = unready;
+    }
+
+    void hear(ClusterEvent event) {
+        if (event instanceof ClusterEvent.SnapshotFailed failed) {
+            failedSnapshots.put(failed.group(), failed.reason());
+        } else if (event instanceof ClusterEvent.SnapshotTaken
+                || event instanceof ClusterEvent.SnapshotReceived
+                || event instanceof ClusterEvent.GroupDeleted) {
+            failedSnapshots.remove(event.group());
+        }
+    }
+
+    List<ClusterStatus> groups() {
+        List<ClusterStatus> groups = new ArrayList<>();
+        for (String name : node.groups()) {
+            try {
+                groups.add(node.glance(name));
+            } catch (IllegalArgumentException | GroupException e) {
+                // The group was deleted meanwhile.
+            }
+        }
+        return groups;
+    }
+
+    /** Returns the other members by id. A remote shard has only the members that were last reported. */
+    static SortedMap<String, Member> peers(List<ClusterStatus> groups) {
+        SortedMap<String, Member> peers = new TreeMap<>();
+        for (ClusterStatus group : groups) {
+            group.members().stream()
+                    .filter(member ->
+                            !group.role().equals("REMOTE") && !member.id().equals(group.nodeId()))
+                    .forEach(member ->
+                            peers.merge(member.id(), member, (known, other) -> isAbsent(known) ? other : known));
+        }
+        return peers;
+    }
+
+    static boolean isAbsent(Member member) {
+        return member.state() == Member.State.UNREACHABLE;
+    }
+
+    /** Returns the members and majorities that this node does not reach. */
+    List<Problem> ofCluster(List<ClusterStatus> groups) {
+        List<Problem> found = new ArrayList<>();
+        groups.stream()
+                .filter(group -> !group.role().equals("REMOTE") && group.inMinority())
+                .findFirst()
+                .ifPresent(group -> found.add(ProblemKind.NO_QUORUM.onNode(
+                        node.id(), "", "it reaches no majority of the voters of group " + group.group())));
+        peers(groups).values().stream()
+                .filter(NodeProblems::isAbsent)
+                .forEach(member -> found.add(ProblemKind.NODE_ABSENT.onNode(
+                        member.id(),
+                        "",
+                        node.id() + " does not reach it"
+                                + (member.address().isEmpty() ? "" : " at " + member.address()))));
+        return found;
+    }
+
+    /** Returns the problems of this node itself. */
+    List<Problem> own(List<ClusterStatus> groups) {
+        List<Problem> found = new ArrayList<>(of(groups));
+        unready.get()
+                .ifPresent(reason ->
+                        found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", Redaction.withoutValues(reason))));
+        failedSnapshots.forEach(
+                (group, reason) -> found.add(ProblemKind.SNAPSHOT_FAILING.onNode(node.id(), group, reason)));
+        return found;
+    }
+
+    /** Returns the problems in the statuses of one node, which may be another. */
+    static List<Problem> of(List<ClusterStatus> groups) {
+        List<Problem> found = new ArrayList<>();
+        for (ClusterStatus group : groups) {
+            String reason = group.failure() != null ? group.failure() : group.reason();
+            if (reason != null) {
+                found.add(
+                        ProblemKind.NODE_UNREADY.onNode(group.nodeId(), "", reason + " (group " + group.group() + ")"));
+            }
+            for (String message : group.warning() == null ? new String[0] : BEFORE_CODE.split(group.warning(), -1)) {
+                ProblemKind kind = KINDS.getOrDefault(message.split(" ", 2)[0], ProblemKind.NODE_WARNING);
+                // Each group repeats the warnings of its node.
+                boolean ofGroup = kind == ProblemKind.FORK || kind == ProblemKind.SWITCH_WAITING;
+                found.add(kind.onNode(group.nodeId(), ofGroup ? group.group() : "", message));
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,67 @@
+package io.muster.service.internal.problems;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which problems one node posts to its webhook. A problem must last before it is posted, and must stay away
+ * before its end is, so that a restart or an election raises no alert. Not thread-safe.
+ */
+public final class ProblemChanges {
+    private final String node;
+    private final long lastingNanos;
+    private final Map<List<String>, Tracked> tracked = new LinkedHashMap<>();
+
+    /** A problem that has begun, or has been solved. */
+    public record Change(Problem problem, boolean solved) {}
+
+    private record Tracked(Problem problem, long firstSeen, long lastSeen, boolean posted) {}
+
+    /** Creates the record of a node that has posted nothing. */
+    public ProblemChanges(String node, Duration lasting) {
+        this.node = node;
+        this.lastingNanos = lasting.toNanos();
+    }
+
+    /** Returns what to post, given the view at a monotonic time. */
+    public List<Change> update(ProblemMonitor.View view, long now) {
+        List<Change> changes = new ArrayList<>();
+        for (Problem problem : view.problems()) {
+            Tracked known = tracked.getOrDefault(problem.identity(), new Tracked(problem, now, now, false));
+            boolean due =
+                    !known.posted() && now - known.firstSeen() >= lastingNanos && isPoster(problem, view.posters());
+            if (due) {
+                changes.add(new Change(problem.withoutExample(), false));
+            }
+            tracked.put(
+                    problem.identity(),
+                    new Tracked(problem.withoutExample(), known.firstSeen(), now, known.posted() || due));
+        }
+        tracked.values().removeIf(known -> {
+            boolean solved =
+                    known.posted() && now - known.lastSeen() >= lastingNanos && isVisible(known.problem(), view);
+            if (solved) {
+                changes.add(new Change(known.problem(), true));
+            }
+            return solved || (!known.posted() && known.lastSeen() != now);
+        });
+        return changes;
+    }
+
+    /** A node posts its own problems. The first of the nodes with a webhook posts all others. */
+    private boolean isPoster(Problem problem, Set<String> posters) {
+        return node.equals(posters.contains(problem.node()) ? problem.node() : Collections.min(posters));
+    }
+
+    /** The problems of a node leave the list while it is absent, which does not solve them. */
+    private static boolean isVisible(Problem problem, ProblemMonitor.View view) {
+        return view.problems().stream()
+                .noneMatch(other ->
+                        other.is(ProblemKind.NODE_ABSENT) && other.node().equals(problem.node()));
+    }
+}

@@ -1,0 +1,179 @@
+package io.muster.service.internal.problems;
+
+import io.muster.ClusterStatus;
+import io.muster.MusterNode;
+import io.muster.RequestException;
+import io.muster.Requests;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.json.Json;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The problems of a cluster, as one node sees them. It examines its own replicas and asks the members that it reaches,
+ * so it needs no quorum. It does nothing while nobody asks. Thread-safe.
+ */
+public final class ProblemMonitor {
+    private static final String TOPIC = "muster.problems";
+
+    /** The topic on which a node with the management API tells the status of a group. Every release has it. */
+    public static final String STATUS_TOPIC = "muster.management.status";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SCRAPE = Duration.ofMillis(500);
+
+    private final MusterNode node;
+    private final boolean posts;
+    private final NodeProblems status;
+    private final List<ProblemSource> sources;
+    private final Examination examination;
+    private volatile @Nullable Counts counts;
+
+    /** The answer of a member; {@code posts} tells that it has a webhook. */
+    public record Report(boolean posts, List<Findings.Scope> scopes) {}
+
+    /** All problems, and the members with a webhook that have contributed. */
+    public record View(List<Problem> problems, Set<String> posters) {}
+
+    private record Counts(Map<String, Long> byKind, long expires) {}
+
+    /**
+     * Creates the monitor, answers other members, and adds the metrics.
+     *
+     * @param posts whether this node has a webhook
+     * @param unready returns why the services are not ready
+     */
+    public static ProblemMonitor start(
+            MusterNode node, boolean posts, Supplier<Optional<String>> unready, List<ProblemSource> sources) {
+        ProblemMonitor monitor = new ProblemMonitor(node, posts, new NodeProblems(node, unready), sources);
+        node.listen(monitor.status::hear);
+        node.requests().serve(TOPIC, body -> new CompletableFuture<byte[]>()
+                .completeAsync(() -> monitor.answer(body), task -> node.host().start("muster-problems", task)));
+        for (ProblemKind kind : ProblemKind.values()) {
+            node.telemetry().gauge("muster_problems{kind=\"" + kind.label() + "\"}", () -> monitor.count(kind));
+        }
+        return monitor;
+    }
+
+    private ProblemMonitor(MusterNode node, boolean posts, NodeProblems status, List<ProblemSource> sources) {
+        this.node = node;
+        this.posts = posts;
+        this.status = status;
+        this.sources = new CopyOnWriteArrayList<>(sources);
+        this.examination = new Examination(node.host(), node.id(), this.sources);
+    }
+
+    /** Adds a source that starts later than the services. */
+    public void add(ProblemSource source) {
+        sources.add(source);
+    }
+
+    /** Returns the problems of the cluster within three seconds. */
+    public View view() {
+        List<ClusterStatus> groups = status.groups();
+        Map<String, List<Problem>> byScope = new LinkedHashMap<>();
+        byScope.put("members", status.ofCluster(groups));
+        own(groups).forEach(scope -> byScope.put(scope.name(), scope.problems()));
+        byte[] known = String.join("\n", byScope.keySet()).getBytes(StandardCharsets.UTF_8);
+        long deadline = Waits.deadline(node.host(), TIMEOUT);
+        Map<String, CompletableFuture<Report>> reports = new TreeMap<>();
+        NodeProblems.peers(groups).values().stream()
+                .filter(member -> !NodeProblems.isAbsent(member))
+                .forEach(member -> reports.put(
+                        member.id(), ask(member.id(), known, groups.getFirst().group())));
+        Set<String> posters = new TreeSet<>(posts ? Set.of(node.id()) : Set.of());
+        reports.forEach((member, asked) -> {
+            boolean answered = Waits.doneUninterruptibly(node.host(), asked, Waits.left(node.host(), deadline))
+                    && !asked.isCompletedExceptionally();
+            Report report = answered
+                    ? asked.join()
+                    : only(
+                            member,
+                            List.of(ProblemKind.NODE_UNREADY.onNode(
+                                    member, "", "it has not told its status within " + TIMEOUT.toSeconds() + " s")));
+            report.scopes().forEach(scope -> byScope.putIfAbsent(scope.name(), scope.problems()));
+            if (report.posts()) {
+                posters.add(member);
+            }
+        });
+        return new View(Problem.merged(byScope.values().stream().flatMap(List::stream), Findings.KIND_MAX), posters);
+    }
+
+    private List<Findings.Scope> own(List<ClusterStatus> groups) {
+        Findings findings = new Findings(node.id(), true);
+        findings.addOwn("status", () -> status.own(groups));
+        return Stream.concat(findings.scopes().stream(), examination.result().stream())
+                .toList();
+    }
+
+    /** The question lists the scopes that the asking node has examined itself. */
+    private byte[] answer(byte[] question) {
+        Set<String> known =
+                Set.copyOf(new String(question, StandardCharsets.UTF_8).lines().toList());
+        List<Findings.Scope> scopes = own(status.groups()).stream()
+                .filter(scope -> !known.contains(scope.name()))
+                .toList();
+        byte[] report = Json.write(new Report(posts, scopes)).getBytes(StandardCharsets.UTF_8);
+        // What does not fit is left to the other replicas. The node's own status comes first, and is small.
+        for (int size = scopes.size() / 2; report.length > Requests.BODY_BYTES_MAX; size /= 2) {
+            report = Json.write(new Report(posts, scopes.subList(0, size))).getBytes(StandardCharsets.UTF_8);
+        }
+        return report;
+    }
+
+    /** A member of an earlier release tells only its status, and one without services and management nothing. */
+    private CompletableFuture<Report> ask(String member, byte[] question, String group) {
+        return send(member, TOPIC, question, Report.class)
+                .exceptionallyCompose(failure -> !isUnknownTopic(failure)
+                        ? CompletableFuture.failedFuture(failure)
+                        : send(member, STATUS_TOPIC, group.getBytes(StandardCharsets.UTF_8), ClusterStatus.class)
+                                .handle((told, none) ->
+                                        only(member, told == null ? List.of() : NodeProblems.of(List.of(told)))));
+    }
+
+    private static boolean isUnknownTopic(Throwable failure) {
+        return failure.getCause() instanceof RequestException refused
+                && refused.reason() == RequestException.Reason.NOT_SERVED;
+    }
+
+    private static Report only(String member, List<Problem> problems) {
+        return new Report(false, List.of(new Findings.Scope("status on " + member, problems)));
+    }
+
+    private <T> CompletableFuture<T> send(String member, String topic, byte[] body, Class<T> type) {
+        return node.requests()
+                .send(member, topic, body, TIMEOUT)
+                .thenApply(reply -> Json.as(Json.parse(new String(reply, StandardCharsets.UTF_8)), type));
+    }
+
+    /** One scrape reads all kinds, so they share a count. It reads no failure and asks no member. */
+    private long count(ProblemKind kind) {
+        Counts known = counts;
+        if (known == null || !Waits.left(node.host(), known.expires()).isPositive()) {
+            List<ClusterStatus> groups = status.groups();
+            Findings findings = new Findings(node.id(), false);
+            findings.add("members", () -> status.ofCluster(groups));
+            findings.addOwn("status", () -> status.own(groups));
+            sources.forEach(source -> source.findProblems(findings));
+            Map<String, Long> byKind = new HashMap<>();
+            findings.scopes().forEach(scope -> scope.problems()
+                    .forEach(each -> byKind.merge(each.kind(), each.count(), Long::sum)));
+            known = new Counts(byKind, Waits.deadline(node.host(), SCRAPE));
+            counts = known;
+        }
+        return known.byKind().getOrDefault(kind.label(), 0L);
+    }
+}

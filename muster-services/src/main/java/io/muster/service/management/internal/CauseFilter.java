@@ -1,0 +1,66 @@
+package io.muster.service.management.internal;
+
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.SearchPages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Applies the parameter {@code cause}. No index has the causes, so a request reads a bounded number of pages. */
+record CauseFilter(String cause) {
+    private static final int SEARCH_PAGES = 5;
+    private static final int LETTER_PAGES = 10;
+    private static final int LETTER_PAGE = 1000;
+
+    static CauseFilter of(Arguments in) {
+        return new CauseFilter(in.text("cause"));
+    }
+
+    boolean accepts(String failure) {
+        return cause.isEmpty() || Causes.of(failure).equals(cause);
+    }
+
+    /** Returns a page, which may be short or empty although its cursor continues the search. */
+    WorkflowPage search(Workflows workflows, WorkflowSearch search) {
+        if (cause.isEmpty()) {
+            return workflows.search(search);
+        }
+        List<WorkflowInfo> found = new ArrayList<>();
+        String cursor = search.cursor();
+        int pages = 0;
+        do {
+            WorkflowPage page = workflows.search(search.withCursor(cursor));
+            page.executions().stream().filter(info -> accepts(info.failure())).forEach(found::add);
+            cursor = page.cursor();
+        } while (found.size() < search.limit() && !cursor.isEmpty() && ++pages < SEARCH_PAGES);
+        return found.size() > search.limit()
+                ? SearchPages.first(found.stream(), search.limit(), true)
+                : new WorkflowPage(found, cursor);
+    }
+
+    /** Returns the page of dead letters that {@code after} and {@code limit} select. */
+    <T> List<T> letters(
+            Arguments in,
+            BiFunction<String, Integer, List<T>> list,
+            Function<T, String> id,
+            Function<T, String> failure) {
+        int limit = in.number("limit", 100);
+        List<T> page = list.apply(in.text("after"), limit);
+        List<T> found = new ArrayList<>();
+        for (int pages = 0; ; pages++) {
+            page.stream()
+                    .filter(letter -> accepts(failure.apply(letter)))
+                    .limit(limit - found.size())
+                    .forEach(found::add);
+            if (found.size() == limit || page.size() < (pages == 0 ? limit : LETTER_PAGE) || pages == LETTER_PAGES) {
+                return found;
+            }
+            page = list.apply(id.apply(page.getLast()), LETTER_PAGE);
+        }
+    }
+}

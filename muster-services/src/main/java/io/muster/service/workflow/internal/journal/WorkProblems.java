@@ -1,0 +1,66 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalQueries;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
+record WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards)
+        implements ProblemSource {
+    /** The executions of a shard whose failures are read. Its types share them, so that a flood hides no other type. */
+    private static final int SAMPLE = 100;
+
+    @Override
+    public void findProblems(Findings findings) {
+        for (ShardId shard : shards) {
+            findings.addIfHeld("executions in " + shard.name(), () -> client.peek(shard, JournalQueries.COUNTS, true)
+                    .map(counts -> find(shard, counts.counts(), findings.wantsCauses())));
+        }
+    }
+
+    private List<Problem> find(ShardId shard, List<WorkflowSearch.Count> counts, boolean causes) {
+        List<WorkflowSearch.Count> smallestFirst = counts.stream()
+                .filter(count -> count.state() == WorkflowState.FAILED || count.state() == WorkflowState.PARKED)
+                .sorted(Comparator.comparingLong(WorkflowSearch.Count::count))
+                .toList();
+        List<Problem> found = new ArrayList<>();
+        int left = causes ? SAMPLE : 0;
+        for (int i = 0; i < smallestFirst.size(); i++) {
+            WorkflowSearch.Count count = smallestFirst.get(i);
+            ProblemKind kind =
+                    count.state() == WorkflowState.FAILED ? ProblemKind.FAILED_WORK : ProblemKind.PARKED_WORK;
+            List<Problem> sample = latest(shard, count, Math.ceilDiv(left, smallestFirst.size() - i)).stream()
+                    .map(info -> kind.inCluster(info.type(), Causes.of(info.failure()), 1, info.failure()))
+                    .toList();
+            left -= sample.size();
+            found.addAll(Findings.sampled(kind, count.type(), count.count(), sample));
+        }
+        return found;
+    }
+
+    private List<WorkflowInfo> latest(ShardId shard, WorkflowSearch.Count of, int limit) {
+        if (limit == 0) {
+            return List.of();
+        }
+        WorkflowSearch search =
+                WorkflowSearch.ALL.withType(of.type()).withState(of.state()).withLimit(limit);
+        return client.peek(shard, JournalQueries.SEARCH, search).stream()
+                .flatMap(page -> page.infos().stream())
+                .limit(limit)
+                .toList();
+    }
+}
