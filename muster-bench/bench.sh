@@ -18,6 +18,7 @@
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
+#   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -58,6 +59,7 @@ case "${1:-peers}" in
     growth) program=WorkflowGrowthBenchmark; flags=-Xmx4g ;;
     jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
+    soak) program=SoakBenchmark; flags="-Xmx128m -XX:+UseSerialGC" ;;
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac

@@ -1,8 +1,6 @@
 package io.muster.bench;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,35 +107,7 @@ public final class GroupsBenchmark {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 
-    private static void say(String text, Object... values) {
+    static void say(String text, Object... values) {
         System.out.printf(Locale.ROOT, text + "%n", values);
-    }
-
-    /** A node in a process of its own, with a line for each question and one for each answer. */
-    private record BenchmarkProcess(Process process, BufferedReader answers) {
-        BenchmarkProcess(Process process) {
-            this(process, process.inputReader());
-        }
-
-        void say(String question) {
-            try {
-                process.outputWriter().write(question + "\n");
-                process.outputWriter().flush();
-            } catch (IOException e) {
-                throw new UncheckedIOException("a node exited; its log is next to its data directory", e);
-            }
-        }
-
-        String hear() throws IOException {
-            String line = answers.readLine();
-            if (line == null) {
-                throw new IOException("a node exited; its log is next to its data directory");
-            }
-            return line;
-        }
-
-        void kill() {
-            process.destroyForcibly();
-        }
     }
 }

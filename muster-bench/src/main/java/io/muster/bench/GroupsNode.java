@@ -6,7 +6,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -35,13 +34,7 @@ public final class GroupsNode {
         List<String> groups = IntStream.range(0, Integer.parseInt(args[4]))
                 .mapToObj(i -> "g" + i)
                 .toList();
-        MusterNode.Builder builder = MusterNode.builder()
-                .nodeId(args[0])
-                .host("127.0.0.1")
-                .port(Integer.parseInt(args[1]))
-                .peers(args[2])
-                .dataDirectory(Path.of(args[3]))
-                .clusterName("benchmark");
+        MusterNode.Builder builder = NodeProcesses.builder(args);
         groups.forEach(group -> builder.handler(group, CommandHandler.NONE));
         try (MusterNode node = builder.start();
                 BufferedReader questions =
@@ -64,7 +57,7 @@ public final class GroupsNode {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
-    private static long heap() {
+    static long heap() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }

@@ -1,5 +1,6 @@
 package io.muster.bench;
 
+import io.muster.MusterNode;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +16,12 @@ final class NodeProcesses {
     private NodeProcesses() {}
 
     /** Starts one of the nodes; its program gets node id, port, peers, data directory and one more word. */
-    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word)
-            throws IOException {
+    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word) throws IOException {
+        return start(program, number, ports, directory, word, "-Xmx1g");
+    }
+
+    /** Like the other {@code start}, with the JVM's option for the heap. A restarted node continues its log. */
+    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word, String heap) throws IOException {
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < NODES; i++) {
             peers.append(i == 0 ? "" : ",")
@@ -27,8 +32,7 @@ final class NodeProcesses {
         }
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx1g",
-                        "-cp",
+                        heap, "-cp",
                         System.getProperty("java.class.path"),
                         program.getName(),
                         "n" + (number + 1),
@@ -36,8 +40,19 @@ final class NodeProcesses {
                         peers.toString(),
                         directory.resolve("n" + (number + 1)).toString(),
                         word)
-                .redirectError(directory.resolve("n" + (number + 1) + ".log").toFile())
+                .redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve("n" + (number + 1) + ".log").toFile()))
                 .start();
+    }
+
+    /** Returns a builder for the node that the arguments of {@code start} describe. */
+    static MusterNode.Builder builder(String[] args) {
+        return MusterNode.builder()
+                .nodeId(args[0])
+                .host("127.0.0.1")
+                .port(Integer.parseInt(args[1]))
+                .peers(args[2])
+                .dataDirectory(Path.of(args[3]))
+                .clusterName("benchmark");
     }
 
     /** For the nodes; this process holds them until it ends. */
