@@ -104,9 +104,9 @@ spec:
           resources:
             requests:
               cpu: 500m
-              memory: 1Gi
+              memory: 2Gi
             limits:
-              memory: 1Gi
+              memory: 2Gi
           startupProbe: # allows ten minutes for replaying the log
             httpGet:
               path: /health/started

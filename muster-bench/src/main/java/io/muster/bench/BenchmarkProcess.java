@@ -5,29 +5,29 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** A node process that answers one question per line. */
-    record BenchmarkProcess(Process process, BufferedReader answers) {
-        BenchmarkProcess(Process process) {
-            this(process, process.inputReader());
-        }
+record BenchmarkProcess(Process process, BufferedReader answers) {
+    BenchmarkProcess(Process process) {
+        this(process, process.inputReader());
+    }
 
-        void say(String question) {
-            try {
-                process.outputWriter().write(question + "\n");
-                process.outputWriter().flush();
-            } catch (IOException e) {
-                throw new UncheckedIOException("a node exited; its log is next to its data directory", e);
-            }
-        }
-
-        String hear() throws IOException {
-            String line = answers.readLine();
-            if (line == null) {
-                throw new IOException("a node exited; its log is next to its data directory");
-            }
-            return line;
-        }
-
-        void kill() {
-            process.destroyForcibly();
+    void say(String question) {
+        try {
+            process.outputWriter().write(question + "\n");
+            process.outputWriter().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a node exited; its log is next to its data directory", e);
         }
     }
+
+    String hear() throws IOException {
+        String line = answers.readLine();
+        if (line == null) {
+            throw new IOException("a node exited; its log is next to its data directory");
+        }
+        return line;
+    }
+
+    void kill() {
+        process.destroyForcibly();
+    }
+}

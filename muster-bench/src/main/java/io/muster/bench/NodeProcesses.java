@@ -16,12 +16,14 @@ final class NodeProcesses {
     private NodeProcesses() {}
 
     /** Starts one of the nodes; its program gets node id, port, peers, data directory and one more word. */
-    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word) throws IOException {
+    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word)
+            throws IOException {
         return start(program, number, ports, directory, word, "-Xmx1g");
     }
 
     /** Like the other {@code start}, with the JVM's option for the heap. A restarted node continues its log. */
-    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word, String heap) throws IOException {
+    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word, String heap)
+            throws IOException {
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < NODES; i++) {
             peers.append(i == 0 ? "" : ",")
@@ -32,7 +34,8 @@ final class NodeProcesses {
         }
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        heap, "-cp",
+                        heap,
+                        "-cp",
                         System.getProperty("java.class.path"),
                         program.getName(),
                         "n" + (number + 1),
@@ -40,7 +43,8 @@ final class NodeProcesses {
                         peers.toString(),
                         directory.resolve("n" + (number + 1)).toString(),
                         word)
-                .redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve("n" + (number + 1) + ".log").toFile()))
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("n" + (number + 1) + ".log").toFile()))
                 .start();
     }
 

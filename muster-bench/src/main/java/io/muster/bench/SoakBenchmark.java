@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
@@ -92,7 +91,9 @@ public final class SoakBenchmark {
             third.addWindow(latencies());
             third.threads.add(mean("threads"));
             third.disk.add(disk());
-            say("%,d jobs after %.0f s: p99 %.0f ms, disk %.0f MiB, %d refusals", ran, secondsSince(began), third.p99.getLast(), third.disk.getLast(), refused);
+            say(
+                    "%,d jobs after %.0f s: p99 %.0f ms, disk %.0f MiB, %d refusals",
+                    ran, secondsSince(began), third.p99.getLast(), third.disk.getLast(), refused);
             if (window == nextHeap) {
                 // No job is in flight now, so the pauses of the collections are in no latency.
                 third.heap.add(mean("heap") / MIB);
@@ -131,7 +132,8 @@ public final class SoakBenchmark {
             refused = sums[1];
             failed = sums[2];
             if (now - progress > STALL.toNanos()) {
-                throw new IOException("no job has run for " + STALL.toSeconds() + " s, after " + ran + " jobs and " + refused + " refusals: read the logs in " + directory);
+                throw new IOException("no job has run for " + STALL.toSeconds() + " s, after " + ran + " jobs and "
+                        + refused + " refusals: read the logs in " + directory);
             }
             if (now - nextDisk >= 0) {
                 nextDisk = now + DISK_EVERY.toNanos();
@@ -143,7 +145,9 @@ public final class SoakBenchmark {
 
     private static long[] ask(BenchmarkProcess node, String question) throws IOException {
         node.say(question);
-        return Arrays.stream(node.hear().split(" ", -1)).mapToLong(Long::parseLong).toArray();
+        return Arrays.stream(node.hear().split(" ", -1))
+                .mapToLong(Long::parseLong)
+                .toArray();
     }
 
     private double mean(String question) throws IOException {
@@ -191,7 +195,10 @@ public final class SoakBenchmark {
                 row("heap after collection, MiB (median)", both, third -> SoakSamples.quantile(third.heap, 0.5)),
                 row("disk, MiB (95th percentile)", both, third -> SoakSamples.quantile(third.disk, 0.95)),
                 row("platform threads (median)", both, third -> SoakSamples.quantile(third.threads, 0.5)),
-                row("p99 from enqueue to run, ms (median of windows)", both, third -> SoakSamples.quantile(third.p99, 0.5)));
+                row(
+                        "p99 from enqueue to run, ms (median of windows)",
+                        both,
+                        third -> SoakSamples.quantile(third.p99, 0.5)));
         say("%np99 of all jobs of a third: %.0f ms and %.0f ms", middle.overallP99(), last.overallP99());
         return !steady.contains(false);
     }
@@ -219,6 +226,4 @@ public final class SoakBenchmark {
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
-
-    
 }

@@ -46,7 +46,8 @@ public final class SoakNode {
      */
     public static void main(String[] args) throws IOException {
         try (Services services = Services.start(NodeProcesses.builder(args), Service.WORKFLOWS);
-                BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+                BufferedReader questions =
+                        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             SoakNode here = new SoakNode(services);
             services.jobs().register(here, "run", JobOptions.DEFAULT);
             here.awaitShards();
@@ -98,7 +99,8 @@ public final class SoakNode {
                 yield ran.sum() + " " + refused.sum() + " " + failed.sum();
             }
             case "latencies" -> takeLatencies();
-            case "threads" -> Integer.toString(ManagementFactory.getThreadMXBean().getThreadCount());
+            case "threads" ->
+                Integer.toString(ManagementFactory.getThreadMXBean().getThreadCount());
             case "heap" -> Long.toString(GroupsNode.heap());
             case "current" -> {
                 awaitShards();

@@ -146,4 +146,9 @@ public final class RuntimeKeys {
         return config.sessions().idempotencyMax() != IDEMPOTENCY_MAX_DEFAULT
                 || config.beans().containsKey(IDEMPOTENCY_MAX.name());
     }
+
+    /** Returns the heap that idempotency keys may take on a node with a given heap. */
+    public static long keyBudget(MusterConfig config, long heap) {
+        return config.number(IDEMPOTENCY_MAX_BYTES.definition()).orElse(heap / 4);
+    }
 }

@@ -473,7 +473,7 @@ public final class Services implements AutoCloseable {
             drain();
             if (!config.membership().witness()) {
                 shardsAnd(List.copyOf(modules.values()).reversed()).forEach(ServiceModule::stop);
-                stalls.waiting().stop();
+                stalls.stop();
             }
         } finally {
             if (ownsNode) {

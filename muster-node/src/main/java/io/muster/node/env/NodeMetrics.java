@@ -58,9 +58,9 @@ public final class NodeMetrics {
 
     private static KeyBudget keyBudget(MusterConfig config) {
         long heap = Runtime.getRuntime().maxMemory();
-        return config.number(RuntimeKeys.IDEMPOTENCY_MAX_BYTES.definition())
-                .map(set -> new KeyBudget(set, 0))
-                .orElseGet(() -> new KeyBudget(heap / 4, heap / 4 * 3));
+        boolean set =
+                config.text(RuntimeKeys.IDEMPOTENCY_MAX_BYTES.definition()).isPresent();
+        return new KeyBudget(RuntimeKeys.keyBudget(config, heap), set ? 0 : heap / 4 * 3);
     }
 
     /** Returns the count of the heap that idempotency keys take. */

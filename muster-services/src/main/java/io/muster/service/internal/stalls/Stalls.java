@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.budgets.BudgetForecast;
 import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.internal.masking.Redaction;
 import io.muster.service.internal.problems.Findings;
@@ -33,15 +34,30 @@ public final class Stalls implements ProblemSource {
 
     private final Map<String, Stall> stalls = new TreeMap<>();
     private final WaitingWork waiting = new WaitingWork();
+    private final BudgetForecast budgets = new BudgetForecast();
     private volatile @Nullable Host host;
+    private volatile String nodeId = "";
 
     private record Stall(String reason, boolean reported, long nextLog) {}
 
     /** Sets the node's clock, and registers the metric. */
     public void start(MusterNode node) {
         host = node.host();
+        nodeId = node.id();
         node.telemetry().gauge("muster_relays_stalled", () -> stalledRelays().size());
         waiting.start(node);
+        budgets.start(node);
+    }
+
+    /** Stops the background work of the parts. */
+    public void stop() {
+        waiting.stop();
+        budgets.stop();
+    }
+
+    /** Returns the forecast of the budgets whose exhaustion would stop new work. */
+    public BudgetForecast budgets() {
+        return budgets;
     }
 
     /** Returns the work that makes no progress because this node's build cannot run it. */
@@ -84,6 +100,9 @@ public final class Stalls implements ProblemSource {
     @Override
     public void findProblems(Findings findings) {
         findings.addOwn("relays", this::stalledProblems);
+        findings.addOwn("budgets", () -> budgets.exhausting().stream()
+                .map(each -> ProblemKind.BUDGET_FILLING.onNode(nodeId, each.budget(), each.message()))
+                .toList());
         findings.addOwn("waiting work", () -> waiting.namesByCause().entrySet().stream()
                 .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
                         "",

@@ -61,6 +61,8 @@ public final class ShardModule implements ServiceModule {
 
     @Override
     public void start(MusterNode node) {
+        HeapCheck.warning(node.config(), states.size(), Runtime.getRuntime().maxMemory())
+                .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
         ShardUpgrader upgrader = new ShardUpgrader(shards);

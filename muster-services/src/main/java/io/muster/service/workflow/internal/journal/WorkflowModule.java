@@ -128,6 +128,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
                 new WorkProblems(shards.client(JournalState.PART), builtIn.shards()));
         builtIn.telemetry().gauges(builtIn::count);
         node.telemetry().gauge("muster_workflows_closed_bytes", builtIn::closedBytes);
+        stalls.budgets().watch(() -> ShardBudgets.of(shards.usage(), catalog));
         builtIn.verifier().start();
         shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader));
         jobs.audit().start(node.host(), builtIn::counts, schedules::countsByTarget);

@@ -1,0 +1,60 @@
+package io.muster.service.internal.budgets;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Extrapolates the size of one {@link Budget.Part}. A rise in the rate lasts for one lifetime, because the first of
+ * the additional items then expire. This class is not thread-safe.
+ */
+final class Trend {
+    /** The samples in each of three spans. The median of their rates ignores a single burst. */
+    private static final int SPAN = 5;
+
+    private final List<Sample> samples = new ArrayList<>();
+    private double perNano;
+    private double plateau;
+    private boolean rising;
+    private long riseBegan;
+    /** The size before the present rise. It is 0 if the rise may have begun before this node's first sample. */
+    private long base;
+
+    private record Sample(long nanos, long used) {}
+
+    void add(long nanos, Budget.Part part) {
+        samples.add(new Sample(nanos, part.used()));
+        boolean first = samples.size() == 3 * SPAN + 1;
+        if (samples.size() > 3 * SPAN + 1) {
+            samples.removeFirst();
+        } else if (!first) {
+            return;
+        }
+        double[] rates = {rate(0), rate(SPAN), rate(2 * SPAN)};
+        Arrays.sort(rates);
+        perNano = rates[1];
+        double lifetime = part.lifetime().toMillis() * 1e6;
+        Sample oldest = samples.getFirst();
+        // A rise that outlasts its lifetime is a new one. The samples show both its start and its end late.
+        double age = oldest.nanos - riseBegan - 2.0 * (nanos - oldest.nanos);
+        if (perNano > 0 && (!rising || age > lifetime)) {
+            base = first ? 0 : oldest.used;
+            riseBegan = oldest.nanos;
+        }
+        rising = perNano > 0;
+        plateau = Math.min((double) part.ceiling(), base + perNano * lifetime);
+    }
+
+    private double rate(int from) {
+        Sample start = samples.get(from);
+        Sample end = samples.get(from + SPAN);
+        return (double) (end.used - start.used) / Math.max(1, end.nanos - start.nanos);
+    }
+
+    /** Returns the expected size after a time. A size that falls is taken to stay. */
+    double after(Duration time) {
+        double used = (double) samples.getLast().used;
+        return rising ? Math.max(used, Math.min(plateau, used + perNano * time.toNanos())) : used;
+    }
+}

@@ -1,0 +1,38 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.MusterConfig;
+import io.muster.config.ClusterKeys;
+import io.muster.config.RuntimeKeys;
+import io.muster.service.internal.config.ServiceKeys;
+import java.util.Optional;
+
+/** Compares the heap with what full shards and idempotency keys would take. */
+final class HeapCheck {
+    /** The measured heap for each counted byte of the smallest rows. */
+    private static final double HEAP_PER_BYTE = 1.47;
+
+    private HeapCheck() {}
+
+    /** Returns the warning for a node whose limits exceed its heap. */
+    static Optional<String> warning(MusterConfig config, int shards, long heap) {
+        int held = held(config, shards);
+        long each = config.get(ServiceKeys.SHARD_MAX_BYTES);
+        long ofShards = (long) (HEAP_PER_BYTE * held * each);
+        long ofKeys = RuntimeKeys.keyBudget(config, heap);
+        if (ofShards + ofKeys <= heap) {
+            return Optional.empty();
+        }
+        return Optional.of("MUSTER-0995 the limits do not fit the heap of " + (heap >> 20) + " MiB: " + held
+                + " full shards (muster.shards, muster.shard.max-bytes=" + each + ") take up to " + (ofShards >> 20)
+                + " MiB, and idempotency keys (muster.idempotency.max-bytes) " + (ofKeys >> 20)
+                + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes");
+    }
+
+    /** With placement, the first voters share the replicas. */
+    private static int held(MusterConfig config, int shards) {
+        int nodes = config.peers().bootstrapExpect();
+        return config.get(ClusterKeys.PLACEMENT_ENABLED) && nodes > 0
+                ? Math.min(shards, Math.ceilDiv(shards * config.get(ServiceKeys.PLACEMENT_REPLICAS), nodes))
+                : shards;
+    }
+}
