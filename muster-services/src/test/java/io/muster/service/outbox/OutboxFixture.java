@@ -15,7 +15,6 @@ import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.spi.ContextCarrier;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -100,8 +100,13 @@ abstract class OutboxFixture {
         pass(4);
     }
 
+    /** The mutation gate loads the driver again for each test, which {@code DriverManager} does not find. */
+    private Connection newConnection() throws SQLException {
+        return new org.h2.Driver().connect(url, new Properties());
+    }
+
     Connection connect() throws SQLException {
-        Connection made = DriverManager.getConnection(url);
+        Connection made = newConnection();
         made.setAutoCommit(false);
         return made;
     }
@@ -110,7 +115,7 @@ abstract class OutboxFixture {
         services.addContextCarrier(new Tenants());
         services.useDataSource(Intercepted.source(
                 () -> enlisted.get() == null
-                        ? DriverManager.getConnection(url)
+                        ? newConnection()
                         : Intercepted.connection(enlisted.get(), sql -> {}, false),
                 sql -> {
                     if (fails.test(sql)) {

@@ -47,6 +47,10 @@ class OutboxKeysTest extends OutboxFixture {
             pass(0.2);
         }
         int stored = told.size();
+        // Only the table knows the keys after a restart.
+        cluster.sim().ids().forEach(cluster.sim()::crash);
+        cluster.sim().ids().forEach(cluster.sim()::restart);
+        pass(8);
         Duration before = cluster.sim().now();
 
         for (String node : cluster.sim().ids()) {
