@@ -174,6 +174,14 @@ Let an order fail, find it in the dashboard by customer=42, repair the partner, 
   curl -X POST http://127.0.0.1:8081/orders/o2/retry    # or press Retry
   curl -H 'Content-Type: application/json' -d '{"approved":true}' 'http://127.0.0.1:8081/orders/o2/approval?waitMs=10000'
 
+Let the partner take a charge and lose the answer, and retry the failed job without charging twice:
+  curl -X POST http://127.0.0.1:8081/partner/lose-answers
+  curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900}' http://127.0.0.1:8081/invoices/i1
+  $root/muster-cli/muster status                        # until it lists the failed job
+  curl -X POST http://127.0.0.1:8081/partner/repair
+  $root/muster-cli/muster workflows retry job:invoice i1
+  curl http://127.0.0.1:8081/partner/charges/i1
+
 Enqueue jobs, and watch in the dashboard how the small tenant passes the backlog of the big one:
   curl -H 'Content-Type: application/json' -d '{"to":"ann@example.com"}' 'http://127.0.0.1:8081/tenants/big/mails?delayMs=30000'
   curl -X POST 'http://127.0.0.1:8081/tenants/big/sync?items=5000'

@@ -331,7 +331,7 @@
     <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi" exact-match="true"/>
     <allow pkg="io.muster.service" exact-match="true"/>
-    <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic|job)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic|job|outbox)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.example"/>
   </subpackage>
   <!-- The application of the compatibility suite uses each runtime's own APIs. -->

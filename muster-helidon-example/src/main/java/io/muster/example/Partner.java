@@ -3,16 +3,28 @@ package io.muster.example;
 import io.muster.MusterException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** A fake payment partner that can be broken and repaired over REST, for all nodes at once. */
 @ApplicationScoped
 @Path("/partner")
 public class Partner {
     private static final String BROKEN = "partner-broken";
+
+    private static final String SILENT = "partner-silent";
+    private static final String REQUESTS = "partner-requests/";
 
     private final KvStore store;
 
@@ -30,26 +42,67 @@ public class Partner {
         return Rest.json(200, "broken", true);
     }
 
+    /** Makes the partner take each charge of an invoice, and lose its answer. */
+    @POST
+    @Path("/lose-answers")
+    public Response loseAnswers() {
+        store.put(SILENT, "true");
+        return Rest.json(200, "losesAnswers", true);
+    }
+
+    /** Returns the number of requests for an invoice, and what they have charged. */
+    @GET
+    @Path("/charges/{invoice}")
+    public Response charges(@PathParam("invoice") String invoice) {
+        List<String> requests = store.get(REQUESTS + invoice)
+                .map(found -> List.of(String.valueOf(found.value()).split(",", -1)))
+                .orElse(List.of());
+        // The partner honors idempotency keys: only the first request with a key charges.
+        Map<String, Long> byKey = new HashMap<>();
+        requests.forEach(request -> {
+            String[] keyAndCents = request.split("=", 2);
+            byKey.putIfAbsent(keyAndCents[0], Long.valueOf(keyAndCents[1]));
+        });
+        return Rest.json(
+                200,
+                "requests",
+                requests.size(),
+                "charges",
+                byKey.size(),
+                "cents",
+                byKey.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    /** Takes the charge of an invoice with an idempotency key. */
+    void charge(String key, String invoice, long cents) throws IOException {
+        connect();
+        store.append(REQUESTS + invoice, URLEncoder.encode(key, StandardCharsets.UTF_8) + "=" + cents);
+        if (isSet(SILENT)) {
+            throw new SocketTimeoutException("the payment partner did not answer");
+        }
+    }
+
     /** Lets charges succeed again. */
     @POST
     @Path("/repair")
     public Response repair() {
         store.delete(BROKEN);
+        store.delete(SILENT);
         return Rest.json(200, "broken", false);
     }
 
     /** Fails like a client of a real partner while this one is broken. */
     void connect() {
-        if (broken()) {
+        if (isSet(BROKEN)) {
             throw new IllegalStateException(
                     "the payment partner did not take the charge", new ConnectException("Connection refused"));
         }
     }
 
     /** A real partner does not depend on this cluster, so the read needs no leader and its failure breaks nothing. */
-    private boolean broken() {
+    private boolean isSet(String fault) {
         try {
-            return Rest.read("local", () -> store.get(BROKEN)).isPresent();
+            return Rest.read("local", () -> store.get(fault)).isPresent();
         } catch (MusterException starting) {
             return false;
         }

@@ -31,4 +31,10 @@ public class PaymentsExtension implements Extension {
             event.veto();
         }
     }
+
+    void offerCheckouts(@Observes ProcessAnnotatedType<Checkouts> event) {
+        if (!database) {
+            event.veto();
+        }
+    }
 }

@@ -99,6 +99,7 @@ class OrdersIT {
             assertEquals(409, node.http().put("/orders/o", "{\"cents\":1}").code());
             assertEquals(400, node.http().put("/orders/p", "{\"cents\":-1}").code());
             assertEquals(404, node.http().get("/orders/p").code());
+            assertEquals(501, node.http().put("/checkouts/p", "{}").code());
             assertEquals(404, approve(node, "p", true).code());
             assertEquals(400, node.http().get("/orders?cursor=x").code());
             assertEquals(202, approve(node, "o", true).code());
