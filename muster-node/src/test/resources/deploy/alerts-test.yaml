@@ -73,6 +73,12 @@ tests:
         values: 1x30
       - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
         values: 1x30
+      - series: 'muster_shard_bytes{job="stock",instance="n1",group="muster-shard-0"}'
+        values: 1000x30
+      - series: 'muster_shard_evictable_bytes{job="stock",instance="n1",group="muster-shard-0"}'
+        values: 100x30
+      - series: 'muster_shard_max_bytes{job="stock",instance="n1"}'
+        values: 1000x30
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -108,6 +114,7 @@ tests:
           - {labels: '{alertname="MusterRelayStalled"}', value: 1}
           - {labels: '{alertname="MusterTaskNotRunning"}', value: 1}
           - {labels: '{alertname="MusterWorkAwaitsCode"}', value: 1}
+          - {labels: '{alertname="MusterShardNearlyFull"}', value: 1}
   - interval: 1m
     input_series:
       - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
@@ -162,6 +169,13 @@ tests:
         values: 0x30
       - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
         values: 0x30
+      # A shard that is full of evictable history is healthy.
+      - series: 'muster_shard_bytes{job="stock",instance="n1",group="muster-shard-0"}'
+        values: 1000x30
+      - series: 'muster_shard_evictable_bytes{job="stock",instance="n1",group="muster-shard-0"}'
+        values: 900x30
+      - series: 'muster_shard_max_bytes{job="stock",instance="n1"}'
+        values: 1000x30
     promql_expr_test:
       - expr: ALERTS
         eval_time: 20m

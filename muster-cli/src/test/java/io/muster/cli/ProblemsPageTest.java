@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,8 @@ class ProblemsPageTest {
                                         "true",
                                         "muster.divergence",
                                         "report",
+                                        "muster.shard.max-bytes",
+                                        "1MiB",
                                         "muster.management.tokens-file",
                                         directory.resolve("tokens").toString(),
                                         "muster.backup.cron",
@@ -177,7 +180,10 @@ class ProblemsPageTest {
         until("it runs", () -> node.services.singletons().list().toString().contains("digest"));
         feed.close();
 
-        appears(ProblemKind.FAILED_WORK, "checkout5activity 'Payments.charge' failed: java.lang.IllegalStateException");
+        appears(
+                ProblemKind.FAILED_WORK,
+                "checkout5activity 'Payments.charge' failed: java.lang.IllegalStateException, caused"
+                        + " by java.net.ConnectException");
         appears(ProblemKind.PARKED_WORK, "the code threw java.lang.IllegalStateException");
         appears(ProblemKind.ENTITY_DEAD_LETTERS, "<b>no mail server</b>");
         appears(ProblemKind.OUTBOX_DEAD_LETTERS, "signal2MUSTER-");
@@ -270,6 +276,7 @@ class ProblemsPageTest {
         machines.get("n3").total += 100;
         cluster.on("n1").add("tea", 1);
         appears(ProblemKind.FORK, "MUSTER-0608");
+        browser.awaitText("[data-member=n3]", "may differ");
         appears(ProblemKind.RELAY_STALLED, "the relay of the outbox");
         browser.screenshot("problems-storage");
 
@@ -322,11 +329,19 @@ class ProblemsPageTest {
         budget();
     }
 
-    private void budget() {
-        deploy("n3", "muster.disk.low-watermark", "90%");
-        appears(ProblemKind.BUDGET_FILLING, "MUSTER-0205");
-        deploy("n3");
-        cluster.awaitReady();
+    private void budget() throws IOException {
+        Services services = cluster.on("n1").services;
+        List<String> keys = new ArrayList<>();
+        while (services.sharding().status().stream().allMatch(shard -> shard.bytes() < 900 << 10)) {
+            keys.add("big-" + keys.size());
+            services.workflows().start(Rare.class, keys.getLast(), "x".repeat(20_000));
+        }
+        appears(ProblemKind.BUDGET_FILLING, "MUSTER-0869");
+        browser.screenshot("problems-budget");
+        for (String key : keys) {
+            services.workflows().execution("rare", key).terminate("too large");
+            services.workflows().execution("rare", key).delete();
+        }
         goes(ProblemKind.BUDGET_FILLING);
     }
 

@@ -67,8 +67,8 @@ record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets ta
                                 "",
                                 run.outcome() == RunRecord.Outcome.LOST
                                         ? "its node stopped during the last backup"
-                                        : "the last backup failed with "
-                                                + Redaction.withoutPaths(Redaction.withoutValues(run.detail())),
+                                        : Redaction.withoutPaths(Redaction.withoutValues(
+                                                run.detail().replaceFirst("^\\S+: (?=MUSTER-)", ""))),
                                 1,
                                 "on " + run.node() + " at " + run.from() + ": " + run.detail()))
                         .stream()

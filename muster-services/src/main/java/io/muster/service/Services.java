@@ -369,6 +369,9 @@ public final class Services implements AutoCloseable {
      * @throws ClassCastException if there is no such object
      */
     public <T> T unwrap(Class<T> type) {
+        if (type == WorkflowModule.class) {
+            return type.cast(module(Service.WORKFLOWS, WorkflowModule.class));
+        }
         return type.cast(type == ProblemMonitor.class ? Objects.requireNonNull(problems, "not started") : database);
     }
 

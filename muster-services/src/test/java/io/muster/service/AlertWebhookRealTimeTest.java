@@ -10,6 +10,9 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.internal.json.Json;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.testing.process.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,9 +22,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -147,6 +152,31 @@ class AlertWebhookRealTimeTest {
         }
         Await.until("the queue overflows", LIMIT, () -> alerts("dropped") > 0 && !posts.isEmpty());
         Assertions.assertTimeout(Duration.ofSeconds(8), services::close);
+    }
+
+    @Test
+    void aProblemFromBeforeTheStartIsPostedAndSoIsItsEnd() {
+        node = builder().start();
+        AtomicReference<List<Problem>> found =
+                new AtomicReference<>(List.of(ProblemKind.FAILED_WORK.inCluster("order", "declined", 39, "card 4111")));
+        AlertWebhook webhook =
+                AlertWebhook.of(node.config(), Duration.ofMillis(50)).orElseThrow();
+        webhook.start(node);
+        webhook.watch(
+                ProblemMonitor.start(
+                        node, true, Optional::empty, List.of(findings -> findings.add("test", found::get))),
+                node.host());
+        stop = () -> {
+            webhook.stop();
+            node.close();
+        };
+        Await.until("the problem", LIMIT, () -> posts.toString().contains("Failed work (order): 39 x declined"));
+        found.set(List.of());
+        Await.until("its end", LIMIT, () -> posts.toString().contains("type=ProblemSolved"));
+        assertTrue(
+                posts.toString().contains("remedy=problems.md#failed-work")
+                        && !posts.toString().contains("card 4111"),
+                posts::toString);
     }
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ public final class Causes {
     private static final Pattern INNER = Pattern.compile("; caused by ((?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*)(?=[:;]|$)");
 
     /** Muster's own messages quote the key, which may have no digit. */
-    private static final Pattern KEY = Pattern.compile("'[^']*'|(?<=\\w/)\\S+");
+    private static final Pattern KEY = Pattern.compile("'[^']*'|(?<=\\w/)\\S*[^\\s:;,]");
 
     /** A word with a digit is usually a key or an amount. Error codes, class names and quoted names stay. */
     private static final Pattern WORD = Pattern.compile(
@@ -22,16 +22,23 @@ public final class Causes {
 
     /** Returns the step and the classes of the outermost and the innermost exception, or the reason without figures. */
     public static String of(String failure) {
+        return of(
+                failure,
+                INNER.matcher(failure)
+                        .results()
+                        .reduce((earlier, later) -> later)
+                        .map(root -> root.group(1))
+                        .orElse(""));
+    }
+
+    /** Like the other {@code of}, given the class of the innermost exception, or the empty string. */
+    public static String of(String failure, String root) {
         String outer = ATTEMPT.matcher(Redaction.withoutValues(failure)).replaceFirst("");
         String keyless = outer.startsWith("MUSTER-") ? KEY.matcher(outer).replaceAll("#") : outer;
         String cause = Names.shown(
                 WORD.matcher(keyless)
                         .replaceAll(word -> word.group(1) == null ? "#" : Matcher.quoteReplacement(word.group(1))),
                 LENGTH_MAX);
-        return INNER.matcher(failure)
-                .results()
-                .reduce((earlier, later) -> later)
-                .map(root -> cause + ", caused by " + root.group(1))
-                .orElse(cause.isEmpty() ? "no reason was given" : cause);
+        return (cause.isEmpty() ? "no reason was given" : cause) + (cause.endsWith(root) ? "" : ", caused by " + root);
     }
 }

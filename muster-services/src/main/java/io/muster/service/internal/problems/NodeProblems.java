@@ -20,15 +20,26 @@ import java.util.regex.Pattern;
 final class NodeProblems {
     private static final Pattern BEFORE_CODE = Pattern.compile("[.;] (?=MUSTER-\\d{4} )");
     private static final Map<String, ProblemKind> KINDS = Map.of(
-            "MUSTER-0608", ProblemKind.FORK,
-            "MUSTER-0621", ProblemKind.FORK,
-            "MUSTER-0611", ProblemKind.SWITCH_WAITING,
-            "MUSTER-0612", ProblemKind.SWITCH_WAITING,
-            "MUSTER-0205", ProblemKind.BUDGET_FILLING,
-            "MUSTER-0722", ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0723", ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0725", ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0726", ProblemKind.CREDENTIALS_EXPIRING);
+            "MUSTER-0608",
+            ProblemKind.FORK,
+            "MUSTER-0621",
+            ProblemKind.FORK,
+            "MUSTER-0611",
+            ProblemKind.SWITCH_WAITING,
+            "MUSTER-0612",
+            ProblemKind.SWITCH_WAITING,
+            "MUSTER-0205",
+            ProblemKind.BUDGET_FILLING,
+            "MUSTER-0660",
+            ProblemKind.SNAPSHOT_FAILING,
+            "MUSTER-0722",
+            ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0723",
+            ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0725",
+            ProblemKind.CREDENTIALS_EXPIRING,
+            "MUSTER-0726",
+            ProblemKind.CREDENTIALS_EXPIRING);
 
     private final MusterNode node;
     private final Supplier<Optional<String>> unready;
@@ -102,8 +113,14 @@ final class NodeProblems {
         unready.get()
                 .ifPresent(reason ->
                         found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", Redaction.withoutValues(reason))));
-        failedSnapshots.forEach(
-                (group, reason) -> found.add(ProblemKind.SNAPSHOT_FAILING.onNode(node.id(), group, reason)));
+        // Only a group whose replicas are compared has this in its status.
+        failedSnapshots.forEach((group, reason) -> {
+            if (found.stream()
+                    .noneMatch(known -> known.is(ProblemKind.SNAPSHOT_FAILING)
+                            && known.subject().equals(group))) {
+                found.add(ProblemKind.SNAPSHOT_FAILING.onNode(node.id(), group, reason));
+            }
+        });
         return found;
     }
 
@@ -119,7 +136,9 @@ final class NodeProblems {
             for (String message : group.warning() == null ? new String[0] : BEFORE_CODE.split(group.warning(), -1)) {
                 ProblemKind kind = KINDS.getOrDefault(message.split(" ", 2)[0], ProblemKind.NODE_WARNING);
                 // Each group repeats the warnings of its node.
-                boolean ofGroup = kind == ProblemKind.FORK || kind == ProblemKind.SWITCH_WAITING;
+                boolean ofGroup = kind == ProblemKind.FORK
+                        || kind == ProblemKind.SWITCH_WAITING
+                        || kind == ProblemKind.SNAPSHOT_FAILING;
                 found.add(kind.onNode(group.nodeId(), ofGroup ? group.group() : "", message));
             }
         }

@@ -1,11 +1,13 @@
 package io.muster.service.management.internal;
 
+import io.muster.service.Services;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.SearchPages;
+import io.muster.service.workflow.internal.journal.WorkflowModule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -21,12 +23,21 @@ record CauseFilter(String cause) {
         return new CauseFilter(in.text("cause"));
     }
 
-    boolean accepts(String failure) {
+    /** The text of a failure gives the beginning of its cause, which saves most reads of the root. */
+    boolean accepts(Services services, WorkflowInfo info) {
+        return cause.isEmpty()
+                || (!info.failure().isEmpty()
+                        && cause.startsWith(Causes.of(info.failure(), ""))
+                        && services.unwrap(WorkflowModule.class).causeOf(info).equals(cause));
+    }
+
+    private boolean accepts(String failure) {
         return cause.isEmpty() || Causes.of(failure).equals(cause);
     }
 
     /** Returns a page, which may be short or empty although its cursor continues the search. */
-    WorkflowPage search(Workflows workflows, WorkflowSearch search) {
+    WorkflowPage search(Services services, WorkflowSearch search) {
+        Workflows workflows = services.workflows();
         if (cause.isEmpty()) {
             return workflows.search(search);
         }
@@ -35,7 +46,7 @@ record CauseFilter(String cause) {
         int pages = 0;
         do {
             WorkflowPage page = workflows.search(search.withCursor(cursor));
-            page.executions().stream().filter(info -> accepts(info.failure())).forEach(found::add);
+            page.executions().stream().filter(info -> accepts(services, info)).forEach(found::add);
             cursor = page.cursor();
         } while (found.size() < search.limit() && !cursor.isEmpty() && ++pages < SEARCH_PAGES);
         return found.size() > search.limit()

@@ -17,7 +17,6 @@ import io.muster.service.schedule.TaskStatus;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
-import io.muster.service.workflow.Workflows;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -27,7 +26,7 @@ record ServiceRoutes(Services services) {
     List<Route> routes() {
         return Stream.of(
                         tasks(),
-                        new WorkflowRoutes(this::workflows).routes(),
+                        new WorkflowRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new JobRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new StoredScheduleRoutes(() -> with(Service.WORKFLOWS)).routes(),
@@ -154,10 +153,6 @@ record ServiceRoutes(Services services) {
 
     private ClusterEntities entities() {
         return with(Service.ENTITIES).entities();
-    }
-
-    private Workflows workflows() {
-        return with(Service.WORKFLOWS).workflows();
     }
 
     private Services with(Service service) {

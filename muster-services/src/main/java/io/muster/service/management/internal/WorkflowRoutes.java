@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
+import io.muster.service.Services;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The routes below {@code workflows}. */
-record WorkflowRoutes(Supplier<Workflows> workflows) {
+record WorkflowRoutes(Supplier<Services> services) {
 
     /** The codes by which an engine says that it cannot show the data of an execution. */
     private static final Set<String> NO_DETAILS = Set.of("MUSTER-0871", "MUSTER-0902");
@@ -42,13 +43,12 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                 Route.of(
                         Operation.WORKFLOWS,
                         WorkflowPage.class,
-                        in -> shown(in, workflows.get().list(query(in)))),
+                        in -> shown(in, workflows().list(query(in)))),
                 Route.of(
                         Operation.WORKFLOWS_SEARCH,
                         WorkflowPage.class,
-                        in -> shown(in, CauseFilter.of(in).search(workflows.get(), search(in)))),
-                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows
-                        .get()
+                        in -> shown(in, CauseFilter.of(in).search(services.get(), search(in)))),
+                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows()
                         .counts()),
                 Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, in -> json().signatures()));
     }
@@ -181,8 +181,8 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                     "the filter is empty, so the action would apply to every execution: give a type, a state, an"
                             + " attribute or a time, or confirm with all=true (--all)");
         }
-        return ((WorkflowClient) workflows.get())
-                .applyToPage(action, search, info -> cause.accepts(info.failure()), in.flag("dryRun"));
+        return ((WorkflowClient) workflows())
+                .applyToPage(action, search, info -> cause.accepts(services.get(), info), in.flag("dryRun"));
     }
 
     private WorkflowViews.Started start(Arguments in) {
@@ -236,10 +236,14 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
     }
 
     private JsonCalls json() {
-        return ((WorkflowClient) workflows.get()).json();
+        return ((WorkflowClient) workflows()).json();
     }
 
     private WorkflowExecution execution(Arguments in) {
-        return workflows.get().execution(in.text("type"), in.text("key"));
+        return workflows().execution(in.text("type"), in.text("key"));
+    }
+
+    private Workflows workflows() {
+        return services.get().workflows();
     }
 }

@@ -8,6 +8,9 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.sharding.Sharding;
 import io.muster.spi.CommandHandler;
@@ -18,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -25,7 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. */
-public final class ShardModule implements ServiceModule {
+public final class ShardModule implements ServiceModule, ProblemSource {
     private final ShardLayout layout;
     private final Stalls stalls;
     private final Map<ShardId, ShardState> states = new TreeMap<>();
@@ -129,6 +133,30 @@ public final class ShardModule implements ServiceModule {
         Map<ShardId, ShardUsage> usage = new TreeMap<>();
         layout.all().forEach(id -> usage.put(id, started().shards().usages().peek(id)));
         return usage;
+    }
+
+    /** History that new work can evict is no problem, however much of the shard it fills. */
+    @Override
+    public void findProblems(Findings findings) {
+        Shards shards = started().shards();
+        for (ShardId id : layout.all()) {
+            findings.addIfHeld("size of " + id.name(), () -> Optional.of(id)
+                    .filter(shards::holds)
+                    .map(shards.usages()::peek)
+                    .map(usage -> {
+                        long percent = 100 * usage.occupied() / usage.limit();
+                        String detail = percent + " % of " + usage.limit() + " bytes; failures take " + usage.failures()
+                                + " bytes, and receipts " + usage.receipts();
+                        return percent < ShardRunner.NEARLY_FULL_PERCENT
+                                ? List.of()
+                                : List.of(ProblemKind.BUDGET_FILLING.inCluster(
+                                        id.name(),
+                                        "MUSTER-0869 over " + ShardRunner.NEARLY_FULL_PERCENT
+                                                + " % of muster.shard.max-bytes cannot be evicted",
+                                        1,
+                                        detail));
+                    }));
+        }
     }
 
     /** Returns a caller's access to a part on the started node. */

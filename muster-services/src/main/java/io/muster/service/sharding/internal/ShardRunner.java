@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Begins, supervises and ends the work of one shard on this node, as its leadership comes and goes. */
 final class ShardRunner {
+    static final int NEARLY_FULL_PERCENT = 80;
     /** How long a node that stops waits for another to take a shard. */
     static final Duration STEP_DOWN = Duration.ofSeconds(2);
 
@@ -139,14 +140,14 @@ final class ShardRunner {
     /** Warns at 80 % of the limit, and again only after the shard has been below 70 %. */
     private void warnIfNearlyFull() {
         long percent = 100 * shards.usages().peek(id).occupied() / shards.maxBytes();
-        if (percent >= 80 && !nearlyFull) {
+        if (percent >= NEARLY_FULL_PERCENT && !nearlyFull) {
             Driver.LOG.log(
                     Level.WARNING,
                     "MUSTER-0869 " + id.name() + " holds " + percent + " % of muster.shard.max-bytes="
                             + shards.maxBytes() + ", and refuses new work at 100 %: remove saved states and dead"
                             + " letters, shorten the retention of workflows, or raise the limit");
         }
-        nearlyFull = percent >= (nearlyFull ? 70 : 80);
+        nearlyFull = percent >= (nearlyFull ? 70 : NEARLY_FULL_PERCENT);
     }
 
     private void startWorker(Running now, String part, PartWorker worker) {

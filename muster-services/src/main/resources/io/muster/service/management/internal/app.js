@@ -65,7 +65,8 @@ function charts() {
 function memberState(member, problems) {
   const has = kind => problems.some(problem => problem.kind === kind && problem.node === member.id);
   if (member.state === 'UNREACHABLE' || has('node-absent')) return 'unreachable';
-  return has('node-unready') ? 'not ready' : ['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state;
+  if (has('node-unready')) return 'not ready';
+  return has('fork') ? 'may differ' : ['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state;
 }
 
 function memberTile(member, main, problems) {

@@ -4,7 +4,7 @@ const TONES = {
   accent: ['leader', 'running', 'change', 'backfilling', 'switching'],
   good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
   warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
-    'draining', 'unavailable', 'standby', 'not in force'],
+    'draining', 'unavailable', 'standby', 'not in force', 'may differ'],
   bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled',
     'unattended', 'failing', 'undeclared', 'no code', 'trial failed'],
 };

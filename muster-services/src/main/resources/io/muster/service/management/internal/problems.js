@@ -18,14 +18,21 @@ function links({ kind, subject, cause, remedy }) {
     Object.assign(element('a', 'link', 'Remedy'), { href: '#/remedy/' + remedy.split('#')[1], title: remedy }));
 }
 
-export function showProblems(problems) {
+/** Several nodes that say the same share a row. */
+function joined(problems) {
+  return [...Map.groupBy(problems, ({ kind, subject, cause }) => JSON.stringify([kind, subject, cause])).values()]
+    .map(same => ({ ...same[0], node: same.map(problem => problem.node).filter(Boolean).join(', ') }));
+}
+
+export function showProblems(all) {
+  const problems = joined(all);
   const critical = problems.some(problem => problem.critical);
   byId('problems').className = 'card ' + (critical ? 'critical' : problems.length ? 'attention' : '');
   show('problem-count', problems.length
     ? element('span', 'badge ' + (critical ? 'bad' : 'warn'), problems.length) : badge('ok'));
   show('problem-list', table(problems, 'Nothing needs attention.', {
     Problem: ({ title, critical }) => element('span', 'badge ' + (critical ? 'bad' : 'warn'), title),
-    Where: ({ node, subject }) => [node, subject].filter(Boolean).join(' · ') || null,
+    Where: ({ node, subject }) => [node, subject].filter(Boolean).join(' · '),
     Count: ({ kind, count }) => LISTS[kind] || kind === 'stranded-work' ? count.toLocaleString() : '',
     Cause: ({ cause, example }) => element('div', '', cause,
       example && example !== cause ? Object.assign(element('div', 'muted example', example), { title: example }) : ''),

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 
 /** The list of problems and the filter by cause, on three simulated nodes. */
 class ProblemRoutesTest {
-    private static final String BLOCKED = "java.lang.IllegalStateException";
-    private static final String INVALID = "java.lang.IllegalArgumentException";
+    private static final String BLOCKED = "IllegalStateException";
+    private static final String INVALID = "IllegalStateException, caused by java.io.IOException";
 
     private final Map<String, ManagementApi> apis = new TreeMap<>();
     private final List<String> sent = new ArrayList<>();
@@ -48,7 +48,7 @@ class ProblemRoutesTest {
         void send(Mail mail) {
             if (!works) {
                 String text = "message of " + mail.password();
-                throw mail.number() % 3 == 0 ? new IllegalArgumentException(text) : new IllegalStateException(text);
+                throw new IllegalStateException(text, mail.number() % 3 == 0 ? new IOException(text) : null);
             }
             sent.add("m" + mail.number());
         }
@@ -160,6 +160,18 @@ class ProblemRoutesTest {
         assertEquals(
                 "Failed work (job:Mailer.send): 20 x not examined",
                 all.getLast().summary());
+    }
+
+    @Test
+    void aShardThatIsFullOfEvictableHistoryIsNoProblem() throws Exception {
+        works = true;
+        start(Map.of("muster.shards", "1", "muster.shard.max-bytes", "1MiB"), 0);
+        while (cluster.on("n1").sharding().status().getFirst().bytes() < 900 << 10) {
+            cluster.on("n1").jobs().enqueue(Mailer::send, new Mail(1, "x".repeat(20_000)));
+        }
+        cluster.sim().runFor(Duration.ofSeconds(70));
+        assertTrue(cluster.on("n1").sharding().status().getFirst().bytes() > 850 << 10);
+        assertEquals(List.of(), counts("n1"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.Consistency;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.Problem;
@@ -10,13 +11,17 @@ import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
 record WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards)
@@ -44,12 +49,39 @@ record WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> clien
             ProblemKind kind =
                     count.state() == WorkflowState.FAILED ? ProblemKind.FAILED_WORK : ProblemKind.PARKED_WORK;
             List<Problem> sample = latest(shard, count, Math.ceilDiv(left, smallestFirst.size() - i)).stream()
-                    .map(info -> kind.inCluster(info.type(), Causes.of(info.failure()), 1, info.failure()))
+                    .map(info -> kind.inCluster(
+                            info.type(),
+                            causeOf(
+                                    info,
+                                    client.peek(shard, JournalQueries.COPY, keyOf(info))
+                                            .orElse(null)),
+                            1,
+                            info.failure()))
                     .toList();
             left -= sample.size();
             found.addAll(Findings.sampled(kind, count.type(), count.count(), sample));
         }
         return found;
+    }
+
+    /** Returns the cause of an execution's failure as the list has it, wherever its shard is. */
+    String causeOf(WorkflowInfo info) {
+        ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, info.type(), info.key());
+        return causeOf(info, client.read(shard, Consistency.LOCAL, JournalQueries.COPY, keyOf(info)));
+    }
+
+    /** The text of a failed activity ends at its own exception. Only the stored fault has the root. */
+    private static String causeOf(WorkflowInfo info, JournalTables.@Nullable Copy copy) {
+        Fault fault = copy == null ? null : copy.execution().fault();
+        Fault root = fault == null ? null : fault.cause();
+        while (root != null && root.cause() != null) {
+            root = root.cause();
+        }
+        return root == null ? Causes.of(info.failure()) : Causes.of(info.failure(), root.type());
+    }
+
+    private static RunKey keyOf(WorkflowInfo info) {
+        return new RunKey(info.type(), info.key());
     }
 
     private List<WorkflowInfo> latest(ShardId shard, WorkflowSearch.Count of, int limit) {

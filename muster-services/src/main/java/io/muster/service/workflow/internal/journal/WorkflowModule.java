@@ -22,6 +22,7 @@ import io.muster.service.queue.internal.QueueState;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.internal.EngineChoice;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowCatalog;
@@ -145,6 +146,11 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     @Override
     public void findProblems(Findings findings) {
         started().problems().findProblems(findings);
+    }
+
+    /** Returns the cause of an execution's failure, as the list of problems has it. */
+    public String causeOf(WorkflowInfo info) {
+        return started().problems().causeOf(info);
     }
 
     /** Returns the callers' view. */
