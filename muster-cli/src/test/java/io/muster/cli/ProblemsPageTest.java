@@ -147,10 +147,10 @@ class ProblemsPageTest {
     private void appears(ProblemKind kind, String text) {
         browser.click("nav a", "Overview");
         browser.awaitText(row(kind), text);
-        String status = TestCluster.run(
-                        Map.of("MUSTER_URL", cluster.url("n1"), "MUSTER_TOKEN", TestNode.MONITOR), "status")
-                .out();
-        assertTrue(status.contains("[problems.md#" + kind.label() + "]"), status);
+        Map<String, String> monitor = Map.of("MUSTER_URL", cluster.url("n1"), "MUSTER_TOKEN", TestNode.MONITOR);
+        until(
+                "the status has " + kind,
+                () -> TestCluster.run(monitor, "status").out().contains("[problems.md#" + kind.label() + "]"));
     }
 
     private void goes(ProblemKind kind) {

@@ -66,9 +66,9 @@ public class Partner {
         return Rest.json(
                 200,
                 "requests",
-                requests.size(),
+                (long) requests.size(),
                 "charges",
-                byKey.size(),
+                (long) byKey.size(),
                 "cents",
                 byKey.values().stream().mapToLong(Long::longValue).sum());
     }

@@ -107,7 +107,8 @@ final class AlertWebhook {
             if (isStopping()) {
                 driver.stop();
             } else if (!Waits.left(host, nextLook.get()).isPositive()) {
-                for (ProblemChanges.Change change : changes.update(monitor.view(), host.nanoTime())) {
+                ProblemMonitor.View view = monitor.view();
+                for (ProblemChanges.Change change : changes.update(view, host.nanoTime())) {
                     Map<String, @Nullable Object> fields = Json.fields(change.problem());
                     fields.remove("example");
                     offer(new Alert(
@@ -117,7 +118,9 @@ final class AlertWebhook {
                                     + change.problem().summary(),
                             fields));
                 }
-                nextLook.set(Waits.deadline(host, unit.multipliedBy(LOOK_UNITS)));
+                // Each node asks all others, so a large cluster looks less often.
+                long units = LOOK_UNITS * Math.ceilDiv(view.posters().size(), 10L);
+                nextLook.set(Waits.deadline(host, unit.multipliedBy(units)));
             }
             return unit;
         });

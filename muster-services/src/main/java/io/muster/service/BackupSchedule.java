@@ -67,8 +67,9 @@ record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets ta
                                 "",
                                 run.outcome() == RunRecord.Outcome.LOST
                                         ? "its node stopped during the last backup"
-                                        : Redaction.withoutPaths(Redaction.withoutValues(
-                                                run.detail().replaceFirst("^\\S+: (?=MUSTER-)", ""))),
+                                        : Redaction.withoutPaths(Redaction.withoutValues(run.detail()
+                                                .replaceFirst("^\\S+: (?=MUSTER-)", "")
+                                                .split("\\. ", 2)[0])),
                                 1,
                                 "on " + run.node() + " at " + run.from() + ": " + run.detail()))
                         .stream()

@@ -1,6 +1,8 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.Problem;
@@ -18,16 +20,32 @@ import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
 import io.muster.service.workflow.internal.journal.state.RunKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
-record WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards)
-        implements ProblemSource {
+final class WorkProblems implements ProblemSource {
     /** The executions of a shard whose failures are read. Its types share them, so that a flood hides no other type. */
     private static final int SAMPLE = 100;
+
+    /** How long a sample stands for a shard whose numbers of failures have not changed. */
+    private static final Duration REUSE = Duration.ofSeconds(30);
+
+    private final PartClient<JournalState, JournalCommand, JournalReply> client;
+    private final List<ShardId> shards;
+    private final Map<ShardId, Sample> samples = new ConcurrentHashMap<>();
+
+    private record Sample(List<WorkflowSearch.Count> counts, List<Problem> problems, long expires) {}
+
+    WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards) {
+        this.client = client;
+        this.shards = shards;
+    }
 
     @Override
     public void findProblems(Findings findings) {
@@ -42,8 +60,23 @@ record WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> clien
                 .filter(count -> count.state() == WorkflowState.FAILED || count.state() == WorkflowState.PARKED)
                 .sorted(Comparator.comparingLong(WorkflowSearch.Count::count))
                 .toList();
+        if (!causes) {
+            return read(shard, smallestFirst, 0);
+        }
+        Host host = client.node().host();
+        Sample known = samples.get(shard);
+        if (known == null
+                || !known.counts().equals(smallestFirst)
+                || !Waits.left(host, known.expires()).isPositive()) {
+            known = new Sample(smallestFirst, read(shard, smallestFirst, SAMPLE), Waits.deadline(host, REUSE));
+            samples.put(shard, known);
+        }
+        return known.problems();
+    }
+
+    private List<Problem> read(ShardId shard, List<WorkflowSearch.Count> smallestFirst, int limit) {
         List<Problem> found = new ArrayList<>();
-        int left = causes ? SAMPLE : 0;
+        int left = limit;
         for (int i = 0; i < smallestFirst.size(); i++) {
             WorkflowSearch.Count count = smallestFirst.get(i);
             ProblemKind kind =
