@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ServiceException;
 import io.muster.MusterConfig;
 import io.muster.OverloadedException;
 import io.muster.service.Service;
@@ -137,5 +138,25 @@ class StoredWorkflowsTest {
         assertArrayEquals(before, bytes(captured), "a capture keeps the values that expire meanwhile");
         run("n1", 0, 1);
         equalSnapshots();
+    }
+
+    @Test
+    void replicasWithAndWithoutTheStoreEvictTheSameExecutions() throws Exception {
+        start();
+        sim.node("n1").administration().transfer(SHARD, "n1", LIMIT);
+        sim.runFor(Duration.ofSeconds(2));
+        for (int from = 0; from < 300; from += 100) {
+            run("n1", from, from + 100);
+            sim.jump(Duration.ofMinutes(2));
+            sim.runFor(Duration.ofSeconds(3));
+        }
+        sim.crash("n1");
+        sim.restart("n1");
+        equalSnapshots();
+
+        var evicted = on("n1").start(Receipt.class, "k0", 0);
+        assertEquals(false, evicted.created());
+        assertEquals("MUSTER-0987", assertThrows(ServiceException.class, evicted::poll).code());
+        assertEquals(1, on("n1").execution("receipt", "k200").history().size());
     }
 }

@@ -92,10 +92,15 @@ final class MixedRun {
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(
                         "seed " + seed + " failed at " + cluster.sim().now().toMillis() + " ms; repeat it with\n"
-                                + command(seed) + "\n" + shape + "\n" + run.faults + "\n" + e.getMessage(),
+                                + command(seed, workloads) + "\n" + shape + "\n" + run.faults + "\n" + e.getMessage(),
                         e);
             }
         }
+    }
+
+    private static String command(long seed, List<Workload> workloads) {
+        boolean evicts = workloads.stream().anyMatch(EvictionWorkload.class::isInstance);
+        return evicts ? command(seed).replace("allServicesKeepTheirPromises", "fullShardsEvict") : command(seed);
     }
 
     static String command(long seed) {
@@ -106,7 +111,8 @@ final class MixedRun {
     private void load() {
         sim.runUntil("the cluster to form", TIMEOUT, cluster::ready);
         sim.runFor(Duration.ofSeconds(1));
-        await("the end of the faults, and a backup", () -> {
+        workloads.forEach(workload -> workload.prepare(cluster));
+ await("the end of the faults, and a backup", () -> {
             submit();
             faults.tick();
             backups.tick();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -82,6 +83,17 @@ class MixedRunTest {
                     List.of(),
                     tally.missing().stream().filter(Faults.OUTCOMES::contains).toList());
         }
+    }
+
+    /** The other workloads of this run read no journals. */
+    @Test
+    @Tag("deep")
+    void fullShardsEvictUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 10))) {
+            MixedRun.run(seed, List.of(new EvictionWorkload(tally), new TransferWorkload(Keys.SENT, tally), new PureStepWorkload(tally)), tally);
+        }
+        assertEquals(List.of(), tally.missing().stream().filter(outcome -> outcome.startsWith("eviction")).toList());
     }
 
     @Test

@@ -20,13 +20,21 @@ interface Workload {
     /** Returns the events that this workload counts in the {@link Tally}, and that some seed must produce. */
     List<String> outcomes();
 
+    /** Returns the configuration that this workload needs on all nodes. */
+    default Map<String, String> configuration() {
+        return Map.of();
+    }
+
     /** Adds or replaces the handlers of groups, before each start of a node. */
     default void declare(String node, Map<String, CommandHandler> groups) {}
 
     /** Registers code, after each start of a node. */
     default void install(Services services) {}
 
-    /** Looks at the cluster from outside, before the first request and then at each step of the load. */
+    /** Creates state in the new cluster, before the first request and the first fault. */
+ default void prepare(MixedCluster cluster) {}
+
+ /** Looks at the cluster from outside, before the first request and then at each step of the load. */
     default void observe(MixedCluster cluster) {}
 
     /** Returns the next request. Only this method may use {@code random}. */

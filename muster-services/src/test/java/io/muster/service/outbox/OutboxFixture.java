@@ -127,7 +127,11 @@ abstract class OutboxFixture {
         services.entities()
                 .register(EntityType.<Inbox>builder("inbox", Inbox.class, self -> item -> told.add(item + tenant.get()))
                         .build());
+        install(services);
     }
+
+    /** Registers further code, at each start of a node. */
+    void install(Services services) {}
 
     @AfterEach
     void close() throws SQLException {

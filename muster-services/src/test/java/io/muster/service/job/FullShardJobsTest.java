@@ -1,0 +1,228 @@
+package io.muster.service.job;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.service.workflow.WorkflowFailure;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.service.Service;
+import io.muster.service.ServiceCluster;
+import io.muster.service.Services;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.Rpc;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+class FullShardJobsTest {
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private ServiceCluster cluster;
+
+    static final class Mailer {
+        void send(String text) {}
+    }
+
+    /** Returns as many characters as its input says. */
+    record Page() implements WorkflowCode<Integer, String> {
+        @Override
+        public String run(Integer size, WorkflowContext wf) {
+            return "x".repeat(size);
+        }
+    }
+
+    record Book() implements WorkflowCode<Integer, Integer> {
+        @Override
+        public Integer run(Integer pages, WorkflowContext wf) {
+            return IntStream.range(0, pages).map(page -> wf.child(Page.class, 8000).join().length()).sum();
+        }
+    }
+
+    record Broken() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            throw new WorkflowFailure("broken");
+        }
+    }
+
+    record Caller() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            return wf.child(Broken.class, input).join();
+        }
+    }
+
+    interface Cart {
+        @Rpc(persisted = true)
+        int add(String item);
+    }
+
+    private void open(String whenFull) {
+        Map<String, String> properties = Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", "muster.workflow.when-full", whenFull);
+        cluster = new ServiceCluster(1, properties, FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
+        pass(Duration.ofSeconds(4));
+    }
+
+    private static void deploy(Services services) {
+        services.jobs().register(new Mailer(), "send", JobOptions.DEFAULT.withRetention(HOUR), HOUR.multipliedBy(3));
+        var registry = services.workflowRegistry();
+        registry.register(Page.class, WorkflowOptions.named("page"), HOUR, Page::new);
+        registry.register(Book.class, WorkflowOptions.named("book"), Book::new);
+        registry.register(Broken.class, WorkflowOptions.named("broken"), Broken::new);
+        registry.register(Caller.class, WorkflowOptions.named("caller"), Caller::new);
+        services.entities().register(EntityType.<Cart>builder("cart", Cart.class, self -> String::length).build());
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private Services services() {
+        return cluster.on("n1");
+    }
+
+    private void pass(Duration time) {
+        cluster.sim().jump(time);
+        cluster.sim().runFor(Duration.ofSeconds(3));
+    }
+
+    private JobType<String> job() {
+        return services().jobs().of(Mailer::send);
+    }
+
+    private WorkflowHandle<String> page(String key) throws Exception {
+        WorkflowHandle<String> page = services().workflows().start(Page.class, key, 8000);
+        page.await(LIMIT);
+        return page;
+    }
+
+    /** Completes pages until the results of the last minute fill the shard. */
+    private void fill(String prefix) {
+        assertThrows(OverloadedException.class, () -> {
+            for (int i = 0; i < 20; i++) {
+                page(prefix + i);
+            }
+        });
+    }
+
+    private static void assertCode(String code, Executable call) {
+        assertEquals(code, assertThrows(ServiceException.class, call).code());
+    }
+
+    @Test
+    void callersOfEvictedWorkGetAnErrorAndNoSecondRun() throws Exception {
+        open("evict");
+        WorkflowHandle<Void> unkeyed = job().enqueue(null, "a", StartOptions.DEFAULT);
+        String inBulk = job().enqueueAll(List.of("b"), text -> null, text -> StartOptions.DEFAULT).getFirst().key();
+        WorkflowHandle<String> first = page("first");
+        fill("a");
+        pass(Duration.ofMinutes(2));
+        fill("b");
+
+        assertCode("MUSTER-0880", () -> unkeyed.join(LIMIT));
+        assertCode("MUSTER-0880", job().handle(inBulk)::poll);
+        assertEquals(first.runId(), page("first").runId());
+        assertEquals(WorkflowState.COMPLETED, first.describe().state());
+        List.<Executable>of(() -> first.join(LIMIT), first::poll, first::history, first::details, first::retry, first::restart)
+                .forEach(call -> assertCode("MUSTER-0987", call));
+        assertCode("MUSTER-0881", () -> services().workflows().start(Page.class, "first", 1));
+        assertCode("MUSTER-0882", () -> first.signal("go", ""));
+
+        pass(HOUR);
+        assertTrue(page("first").created());
+    }
+
+    @Test
+    void entitiesAndSchedulesTakeTheRoomOfFinishedWork() {
+        open("evict");
+        fill("a");
+        String large = "x".repeat(20_000);
+        Cart cart = services().entities().of(Cart.class).get("a");
+        Executable schedule = () -> services().storedSchedules().put("s", StoredSchedule.every(HOUR), job(), large, StartOptions.DEFAULT);
+        assertThrows(OverloadedException.class, () -> cart.add(large));
+        assertThrows(OverloadedException.class, schedule);
+
+        pass(Duration.ofMinutes(2));
+        assertEquals(large.length(), cart.add(large));
+        assertDoesNotThrow(schedule);
+        assertTrue(services().sharding().status().getFirst().bytes() < 64 << 10);
+        assertThrows(OverloadedException.class, () -> services().storedSchedules().put("s", StoredSchedule.every(HOUR), job(), large.repeat(4), StartOptions.DEFAULT));
+    }
+
+    @Test
+    void aShardThatRefusesKeepsEveryResult() throws Exception {
+        open("refuse");
+        fill("a");
+        pass(Duration.ofMinutes(2));
+
+        assertThrows(OverloadedException.class, () -> page("b"));
+        assertEquals(8000, page("a0").join(LIMIT).length());
+    }
+
+    @Test
+    void aKeyWindowOutlastsTheRetention() {
+        open("evict");
+        job().enqueue("k", "a", StartOptions.DEFAULT);
+        pass(Duration.ZERO);
+        pass(HOUR.multipliedBy(2));
+        assertFalse(job().enqueue("k", "a", StartOptions.DEFAULT).created());
+        pass(HOUR);
+        assertTrue(job().enqueue("k", "a", StartOptions.DEFAULT).created());
+        assertThrows(IllegalArgumentException.class, () -> services().jobs().register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
+    }
+
+    @Test
+    void aTypeThatAlwaysFailsIsRefusedWithTheRemedyAndTheOthersGoOn() throws Exception {
+        open("evict");
+        String input = "x".repeat(3000);
+        List<WorkflowHandle<String>> failed = new ArrayList<>();
+        String refusal = assertThrows(OverloadedException.class, () -> {
+            for (int i = 0; i < 30; i++) {
+                failed.add(services().workflows().start(Broken.class, "k" + i, input));
+                failed.getLast().await(LIMIT);
+            }
+        }).getMessage();
+        assertTrue(refusal.contains("MUSTER-0988 'broken'") && refusal.contains("retry or delete"), refusal);
+        assertThrows(OverloadedException.class, () -> services().workflows().startAll(Broken.class, Map.of("bulk", input)));
+
+        job().enqueue(null, "other", StartOptions.DEFAULT).join(LIMIT);
+        assertFalse(services().workflows().start(Broken.class, "k0", input).created());
+        failed.getFirst().retry();
+        WorkflowHandle<String> caller = services().workflows().start(Caller.class, "c", input);
+        pass(Duration.ZERO);
+        assertTrue(caller.describe().waitingFor().contains("MUSTER-0988"), caller.describe().toString());
+
+        failed.forEach(WorkflowHandle::delete);
+        assertTrue(caller.await(LIMIT).failure().contains("broken"));
+    }
+
+    @Test
+    void aParentGetsTheResultsOfChildrenThatWaitForRoom() throws Exception {
+        open("evict");
+        WorkflowHandle<Integer> book = services().workflows().start(Book.class, "b", 6);
+        pass(Duration.ZERO);
+        assertTrue(book.describe().waitingFor().contains("room in muster-shard-0"), book.describe().toString());
+
+        for (int minutes = 0; minutes < 3; minutes++) {
+            pass(Duration.ofMinutes(1));
+        }
+        assertEquals(6 * 8000, book.join(LIMIT));
+    }
+}
