@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.ServiceException;
 import io.muster.MusterConfig;
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.workflow.WorkflowQuery;
@@ -156,7 +156,9 @@ class StoredWorkflowsTest {
 
         var evicted = on("n1").start(Receipt.class, "k0", 0);
         assertEquals(false, evicted.created());
-        assertEquals("MUSTER-0987", assertThrows(ServiceException.class, evicted::poll).code());
+        assertEquals(
+                "MUSTER-0987",
+                assertThrows(ServiceException.class, evicted::poll).code());
         assertEquals(1, on("n1").execution("receipt", "k200").history().size());
     }
 }

@@ -3,12 +3,16 @@ package io.muster.cdi.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.cdi.Job;
+import io.muster.cdi.Workflow;
 import io.muster.service.job.Jobs;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.queue.Queues;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.Workflows;
 import io.muster.testing.MusterTest;
 import io.muster.testing.Sim;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -21,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(
-        beans = {JobBindingTest.Mailer.class, JobBindingTest.Outgoing.class},
+        beans = {JobBindingTest.Mailer.class, JobBindingTest.Outgoing.class, JobBindingTest.Echo.class},
         config = {"muster.shards=2", "muster.queue.mail.concurrency=1"})
 class JobBindingTest {
     record Mail(String to) {}
@@ -53,7 +57,7 @@ class JobBindingTest {
             sent.add(mail.to() + outgoing.next());
         }
 
-        @Job(name = "count")
+        @Job(name = "count", retention = "1m", keyWindow = "1h")
         long count(long number) {
             sent.add("number " + number);
             return number;
@@ -62,6 +66,35 @@ class JobBindingTest {
         List<String> sent() {
             return sent;
         }
+    }
+
+    @Workflow(retention = "1m", keyWindow = "1h")
+    static class Echo implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            return input;
+        }
+    }
+
+    /** Starts a job and a workflow under one key, lets time pass, and returns whether each was created. */
+    private static List<Boolean> created(Sim sim) {
+        List<Boolean> created = List.of(
+                sim.bean("n1", Jobs.class)
+                        .of(Mailer::count)
+                        .enqueue("k", 1L, StartOptions.DEFAULT)
+                        .created(),
+                sim.bean("n1", Workflows.class).start(Echo.class, "k", "").created());
+        sim.advance(Duration.ofSeconds(1));
+        sim.jump(Duration.ofMinutes(40));
+        sim.advance(Duration.ofSeconds(5));
+        return created;
+    }
+
+    @Test
+    void aKeyIsTakenForItsWindow(Sim sim) {
+        assertEquals(List.of(true, true), created(sim));
+        assertEquals(List.of(false, false), created(sim));
+        assertEquals(List.of(true, true), created(sim));
     }
 
     private static List<String> sent(Sim sim) {

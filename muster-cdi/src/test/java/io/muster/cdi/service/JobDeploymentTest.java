@@ -30,6 +30,9 @@ class JobDeploymentTest {
         @Job(queue = "mial")
         void misspelled() {}
 
+        @Job(keyWindow = "soon")
+        void vague() {}
+
         @Job
         void opaque(Object value) {}
 
@@ -47,6 +50,7 @@ class JobDeploymentTest {
                 "1677 Chores.pair: has 2 parameters",
                 "1677 Chores.misspelled: names the queue 'mial', which is not configured. Set muster.queue.mial.",
                 "1677 Chores.opaque: ",
+                "1677 Chores.vague: keyWindow: ",
                 "1672 Chores.call: names the queue 'partner'")) {
             assertTrue(message.contains(expected), expected + " in " + message);
         }

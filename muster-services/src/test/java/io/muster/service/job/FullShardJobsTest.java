@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.service.workflow.WorkflowFailure;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.Service;
@@ -17,6 +16,7 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
@@ -50,7 +50,9 @@ class FullShardJobsTest {
     record Book() implements WorkflowCode<Integer, Integer> {
         @Override
         public Integer run(Integer pages, WorkflowContext wf) {
-            return IntStream.range(0, pages).map(page -> wf.child(Page.class, 8000).join().length()).sum();
+            return IntStream.range(0, pages)
+                    .map(page -> wf.child(Page.class, 8000).join().length())
+                    .sum();
         }
     }
 
@@ -74,7 +76,8 @@ class FullShardJobsTest {
     }
 
     private void open(String whenFull) {
-        Map<String, String> properties = Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", "muster.workflow.when-full", whenFull);
+        Map<String, String> properties =
+                Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", "muster.workflow.when-full", whenFull);
         cluster = new ServiceCluster(1, properties, FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
         pass(Duration.ofSeconds(4));
     }
@@ -86,7 +89,9 @@ class FullShardJobsTest {
         registry.register(Book.class, WorkflowOptions.named("book"), Book::new);
         registry.register(Broken.class, WorkflowOptions.named("broken"), Broken::new);
         registry.register(Caller.class, WorkflowOptions.named("caller"), Caller::new);
-        services.entities().register(EntityType.<Cart>builder("cart", Cart.class, self -> String::length).build());
+        services.entities()
+                .register(EntityType.<Cart>builder("cart", Cart.class, self -> String::length)
+                        .build());
     }
 
     @AfterEach
@@ -130,7 +135,9 @@ class FullShardJobsTest {
     void callersOfEvictedWorkGetAnErrorAndNoSecondRun() throws Exception {
         open("evict");
         WorkflowHandle<Void> unkeyed = job().enqueue(null, "a", StartOptions.DEFAULT);
-        String inBulk = job().enqueueAll(List.of("b"), text -> null, text -> StartOptions.DEFAULT).getFirst().key();
+        String inBulk = job().enqueueAll(List.of("b"), text -> null, text -> StartOptions.DEFAULT)
+                .getFirst()
+                .key();
         WorkflowHandle<String> first = page("first");
         fill("a");
         pass(Duration.ofMinutes(2));
@@ -140,7 +147,13 @@ class FullShardJobsTest {
         assertCode("MUSTER-0880", job().handle(inBulk)::poll);
         assertEquals(first.runId(), page("first").runId());
         assertEquals(WorkflowState.COMPLETED, first.describe().state());
-        List.<Executable>of(() -> first.join(LIMIT), first::poll, first::history, first::details, first::retry, first::restart)
+        List.<Executable>of(
+                        () -> first.join(LIMIT),
+                        first::poll,
+                        first::history,
+                        first::details,
+                        first::retry,
+                        first::restart)
                 .forEach(call -> assertCode("MUSTER-0987", call));
         assertCode("MUSTER-0881", () -> services().workflows().start(Page.class, "first", 1));
         assertCode("MUSTER-0882", () -> first.signal("go", ""));
@@ -155,7 +168,8 @@ class FullShardJobsTest {
         fill("a");
         String large = "x".repeat(20_000);
         Cart cart = services().entities().of(Cart.class).get("a");
-        Executable schedule = () -> services().storedSchedules().put("s", StoredSchedule.every(HOUR), job(), large, StartOptions.DEFAULT);
+        Executable schedule = () ->
+                services().storedSchedules().put("s", StoredSchedule.every(HOUR), job(), large, StartOptions.DEFAULT);
         assertThrows(OverloadedException.class, () -> cart.add(large));
         assertThrows(OverloadedException.class, schedule);
 
@@ -163,7 +177,9 @@ class FullShardJobsTest {
         assertEquals(large.length(), cart.add(large));
         assertDoesNotThrow(schedule);
         assertTrue(services().sharding().status().getFirst().bytes() < 64 << 10);
-        assertThrows(OverloadedException.class, () -> services().storedSchedules().put("s", StoredSchedule.every(HOUR), job(), large.repeat(4), StartOptions.DEFAULT));
+        assertThrows(OverloadedException.class, () -> services()
+                .storedSchedules()
+                .put("s", StoredSchedule.every(HOUR), job(), large.repeat(4), StartOptions.DEFAULT));
     }
 
     @Test
@@ -185,7 +201,9 @@ class FullShardJobsTest {
         assertFalse(job().enqueue("k", "a", StartOptions.DEFAULT).created());
         pass(HOUR);
         assertTrue(job().enqueue("k", "a", StartOptions.DEFAULT).created());
-        assertThrows(IllegalArgumentException.class, () -> services().jobs().register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
+        assertThrows(IllegalArgumentException.class, () -> services()
+                .jobs()
+                .register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
     }
 
     @Test
@@ -194,20 +212,24 @@ class FullShardJobsTest {
         String input = "x".repeat(3000);
         List<WorkflowHandle<String>> failed = new ArrayList<>();
         String refusal = assertThrows(OverloadedException.class, () -> {
-            for (int i = 0; i < 30; i++) {
-                failed.add(services().workflows().start(Broken.class, "k" + i, input));
-                failed.getLast().await(LIMIT);
-            }
-        }).getMessage();
+                    for (int i = 0; i < 30; i++) {
+                        failed.add(services().workflows().start(Broken.class, "k" + i, input));
+                        failed.getLast().await(LIMIT);
+                    }
+                })
+                .getMessage();
         assertTrue(refusal.contains("MUSTER-0988 'broken'") && refusal.contains("retry or delete"), refusal);
-        assertThrows(OverloadedException.class, () -> services().workflows().startAll(Broken.class, Map.of("bulk", input)));
+        assertThrows(
+                OverloadedException.class, () -> services().workflows().startAll(Broken.class, Map.of("bulk", input)));
 
         job().enqueue(null, "other", StartOptions.DEFAULT).join(LIMIT);
         assertFalse(services().workflows().start(Broken.class, "k0", input).created());
         failed.getFirst().retry();
         WorkflowHandle<String> caller = services().workflows().start(Caller.class, "c", input);
         pass(Duration.ZERO);
-        assertTrue(caller.describe().waitingFor().contains("MUSTER-0988"), caller.describe().toString());
+        assertTrue(
+                caller.describe().waitingFor().contains("MUSTER-0988"),
+                caller.describe().toString());
 
         failed.forEach(WorkflowHandle::delete);
         assertTrue(caller.await(LIMIT).failure().contains("broken"));
@@ -218,7 +240,9 @@ class FullShardJobsTest {
         open("evict");
         WorkflowHandle<Integer> book = services().workflows().start(Book.class, "b", 6);
         pass(Duration.ZERO);
-        assertTrue(book.describe().waitingFor().contains("room in muster-shard-0"), book.describe().toString());
+        assertTrue(
+                book.describe().waitingFor().contains("room in muster-shard-0"),
+                book.describe().toString());
 
         for (int minutes = 0; minutes < 3; minutes++) {
             pass(Duration.ofMinutes(1));

@@ -93,7 +93,9 @@ final class EvictionWorkload implements Workload {
             if (i == OLD_REPORTS * 2 / 3) {
                 age(cluster);
             }
-            oldRunIds.put("old" + i, services.workflows().start(Report.class, "old" + i, false).runId());
+            oldRunIds.put(
+                    "old" + i,
+                    services.workflows().start(Report.class, "old" + i, false).runId());
         }
         age(cluster);
     }
@@ -129,13 +131,20 @@ final class EvictionWorkload implements Workload {
 
     @Override
     public boolean idle(Services services) {
-        return reports.stream().allMatch(key -> services.workflows().handle(Report.class, key).describe().state().closed());
+        return reports.stream().allMatch(key -> services.workflows()
+                .handle(Report.class, key)
+                .describe()
+                .state()
+                .closed());
     }
 
     @Override
     public void verify(Services services) {
         for (String key : reports) {
-            assertEquals(WorkflowState.COMPLETED, services.workflows().handle(Report.class, key).describe().state(), key);
+            assertEquals(
+                    WorkflowState.COMPLETED,
+                    services.workflows().handle(Report.class, key).describe().state(),
+                    key);
         }
         for (String key : oldRunIds.keySet()) {
             try {
@@ -148,7 +157,8 @@ final class EvictionWorkload implements Workload {
         if (unkeyed.stream().anyMatch(key -> job(services).handle(key).find().isEmpty())) {
             tally.count("eviction: unkeyed job");
         }
-        failures.forEach(key -> assertFalse(job(services).handle(key).details().input().isEmpty(), "failure " + key));
+        failures.forEach(
+                key -> assertFalse(job(services).handle(key).details().input().isEmpty(), "failure " + key));
         services.sharding().status().forEach(shard -> assertTrue(shard.bytes() < LIMIT + LIMIT / 4, shard.toString()));
     }
 
@@ -163,6 +173,10 @@ final class EvictionWorkload implements Workload {
 
     @Override
     public void verifyGone(Services services) {
-        oldRunIds.keySet().forEach(key -> assertEquals(Optional.empty(), services.workflows().handle(Report.class, key).find()));
+        oldRunIds
+                .keySet()
+                .forEach(key -> assertEquals(
+                        Optional.empty(),
+                        services.workflows().handle(Report.class, key).find()));
     }
 }

@@ -58,7 +58,7 @@ final class MixedCluster implements AutoCloseable {
                 "muster.limits.command-size", "64KiB",
                 "muster.log.segment-size", "512KiB"));
         keys.putAll(QueueWorkload.CONFIGURATION);
- workloads.forEach(workload -> keys.putAll(workload.configuration()));
+        workloads.forEach(workload -> keys.putAll(workload.configuration()));
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(shape.nodes())

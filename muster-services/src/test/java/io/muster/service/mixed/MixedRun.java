@@ -112,7 +112,7 @@ final class MixedRun {
         sim.runUntil("the cluster to form", TIMEOUT, cluster::ready);
         sim.runFor(Duration.ofSeconds(1));
         workloads.forEach(workload -> workload.prepare(cluster));
- await("the end of the faults, and a backup", () -> {
+        await("the end of the faults, and a backup", () -> {
             submit();
             faults.tick();
             backups.tick();

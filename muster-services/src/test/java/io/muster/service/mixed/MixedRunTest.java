@@ -91,9 +91,19 @@ class MixedRunTest {
     void fullShardsEvictUnderFaults() {
         Tally tally = new Tally();
         for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 10))) {
-            MixedRun.run(seed, List.of(new EvictionWorkload(tally), new TransferWorkload(Keys.SENT, tally), new PureStepWorkload(tally)), tally);
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new EvictionWorkload(tally),
+                            new TransferWorkload(Keys.SENT, tally),
+                            new PureStepWorkload(tally)),
+                    tally);
         }
-        assertEquals(List.of(), tally.missing().stream().filter(outcome -> outcome.startsWith("eviction")).toList());
+        assertEquals(
+                List.of(),
+                tally.missing().stream()
+                        .filter(outcome -> outcome.startsWith("eviction"))
+                        .toList());
     }
 
     @Test

@@ -32,9 +32,9 @@ interface Workload {
     default void install(Services services) {}
 
     /** Creates state in the new cluster, before the first request and the first fault. */
- default void prepare(MixedCluster cluster) {}
+    default void prepare(MixedCluster cluster) {}
 
- /** Looks at the cluster from outside, before the first request and then at each step of the load. */
+    /** Looks at the cluster from outside, before the first request and then at each step of the load. */
     default void observe(MixedCluster cluster) {}
 
     /** Returns the next request. Only this method may use {@code random}. */

@@ -1,11 +1,8 @@
 package io.muster.service.outbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.TreeMap;
-import java.util.Arrays;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
 import io.muster.service.job.JobType;
@@ -17,12 +14,13 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.SimNodes;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,29 +28,29 @@ import org.junit.jupiter.api.Test;
 /**
  * A week of jobs on three simulated nodes, with the default retention and key window of 24 hours.
  *
- * <p>Time is not scaled. One small shard stands for the default 12 shards of 32 MiB, and the rate is divided so that failures and
- * receipts take the same share of it. The jobs of some minutes arrive together, and the clock then jumps to the next ones.
- * One job in a thousand fails. Each day one node crashes, and later all nodes do.
+ * <p>Time is not scaled. One small shard stands for the default 12 shards of 32 MiB, and the rate is divided so that
+ * failures and receipts take the same share of it. The jobs of some minutes arrive together, and the clock then jumps
+ * to the next ones. One job in a thousand fails. Each day one node crashes, and later all nodes do.
  */
 @Tag("deep")
 class SimulatedWeekTest extends OutboxFixture {
-    
+
     private static final Duration DAY = Duration.ofDays(1);
     private static final String SHARD = "{group=\"muster-shard-0\"";
 
     private final Map<Integer, Integer> runs = new HashMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private final TreeMap<Duration, Integer> failures = new TreeMap<>();
- private boolean repaired;
+    private boolean repaired;
 
- record Order(int number, String note) {}
+    record Order(int number, String note) {}
 
     final class Biller {
         void bill(Order given) {
- int order = given.number();
+            int order = given.number();
             runs.merge(order, 1, Integer::sum);
             if (fails(order) && !repaired) {
- failures.put(cluster.sim().now(), order);
+                failures.put(cluster.sim().now(), order);
                 throw new IllegalStateException("the partner has refused order " + order);
             }
         }
@@ -69,32 +67,41 @@ class SimulatedWeekTest extends OutboxFixture {
     }
 
     private static boolean fails(int order) {
- return order % 1000 == 500;
- }
+        return order % 1000 == 500;
+    }
 
- private JobType<Order> job() {
+    private JobType<Order> job() {
         return services().jobs().of(Biller::bill);
     }
 
     /**
-     * The room is divided by 6,144, to 64 KiB. The rate is divided by four times as much, to 3,516 jobs a day, so the
-     * failing jobs are padded until they take more than half of the shard, as at full scale. Jobs without keys have no duplicates.
+     * The room is divided by 6,144, to 64 KiB. The rate is divided by eight times as much, to 1,758 jobs a day, so the
+     * failing jobs are padded until they take more than half of the shard, as at full scale. Jobs without keys have no
+     * duplicates.
      */
     @Test
     void aThousandUnkeyedJobsASecond() throws Exception {
-        long held = week(64 << 10, 1000.0 / 6144 / 4, 288, (from, to) -> job().enqueueAll(
-            IntStream.range(from, to).mapToObj(order -> new Order(order, fails(order) ? "x".repeat(3400) : "")).toList(), order -> null, order -> StartOptions.DEFAULT));
+        long held = week(64 << 10, 1000.0 / 6144 / 8, 144, (from, to) -> job().enqueueAll(
+                        IntStream.range(from, to)
+                                .mapToObj(order -> new Order(order, fails(order) ? "x".repeat(8000) : ""))
+                                .toList(),
+                        order -> null,
+                        order -> StartOptions.DEFAULT));
         assertTrue(held > 32 << 10, held + " bytes of failures");
     }
 
-    /** The room and the rate are divided by 3,072: 128 KiB, and 1,406 jobs a day. Each batch repeats two keys, one 23 hours old. */
+    /**
+     * The room and the rate are divided by 3,072: 128 KiB, and 1,406 jobs a day. Each batch repeats two keys, one 23
+     * hours old.
+     */
     @Test
     void fiftyKeyedOutboxStartsASecond() throws Exception {
         long held = week(128 << 10, 50.0 / 3072, 72, (from, to) -> {
             ConnectionOutbox writer = writer();
             int oldest = Math.max(0, from - 1406 * 23 / 24);
             IntStream.concat(IntStream.range(from, to), IntStream.of(oldest, random.nextInt(oldest, to)))
-                    .forEach(order -> writer.enqueue(job(), "order-" + order, new Order(order, ""), StartOptions.DEFAULT));
+                    .forEach(order ->
+                            writer.enqueue(job(), "order-" + order, new Order(order, ""), StartOptions.DEFAULT));
             writer.commit();
         });
         assertTrue(held > 64 << 10, held + " bytes of failures and receipts");
@@ -110,7 +117,8 @@ class SimulatedWeekTest extends OutboxFixture {
         Duration begin = sim.now();
         long[] mostByDay = new long[7];
         for (int batch = 0; batch < 7 * batchesPerDay; batch++) {
-            sim.jump(begin.plus(DAY.multipliedBy(batch + 1).dividedBy(batchesPerDay)).minus(sim.now()));
+            sim.jump(begin.plus(DAY.multipliedBy(batch + 1).dividedBy(batchesPerDay))
+                    .minus(sim.now()));
             int to = (int) ((batch + 1) * perBatch);
             load.submit((int) (batch * perBatch), to);
             // A refused start would stay in the outbox.
@@ -118,7 +126,8 @@ class SimulatedWeekTest extends OutboxFixture {
             Map<String, Long> metrics = services().node().metrics();
             assertTrue(metrics.get("muster_shard_bytes" + SHARD + "}") < limit);
             int day = batch / batchesPerDay;
-            mostByDay[day] = Math.max(mostByDay[day], protectedBytes(metrics, "failures") + protectedBytes(metrics, "receipts"));
+            mostByDay[day] =
+                    Math.max(mostByDay[day], protectedBytes(metrics, "failures") + protectedBytes(metrics, "receipts"));
             if (batch % batchesPerDay == batchesPerDay / 3) {
                 restart(List.of(sim.leader("muster-shard-0")));
             } else if (batch % batchesPerDay == batchesPerDay - 1) {
@@ -136,10 +145,13 @@ class SimulatedWeekTest extends OutboxFixture {
     }
 
     private long openJobs() {
-        return services().workflows().counts().stream().filter(count -> !count.state().closed()).count();
+        return services().workflows().counts().stream()
+                .filter(count -> !count.state().closed())
+                .count();
     }
 
-    private static long protectedBytes(Map<String, Long> metrics, String kind) { return metrics.get("muster_shard_protected_bytes" + SHARD + ",kind=\"" + kind + "\"}");
+    private static long protectedBytes(Map<String, Long> metrics, String kind) {
+        return metrics.get("muster_shard_protected_bytes" + SHARD + ",kind=\"" + kind + "\"}");
     }
 
     private void restart(List<String> nodes) {
@@ -148,10 +160,11 @@ class SimulatedWeekTest extends OutboxFixture {
         pass(5);
     }
 
-        private void retryTheOldestFailure() throws Exception {
-        WorkflowInfo oldest = services().workflows().list(WorkflowQuery.ALL.withState(WorkflowState.FAILED)).executions().stream()
-                .min(Comparator.comparing(WorkflowInfo::updated))
-                .orElseThrow();
+    private void retryTheOldestFailure() throws Exception {
+        WorkflowInfo oldest =
+                services().workflows().list(WorkflowQuery.ALL.withState(WorkflowState.FAILED)).executions().stream()
+                        .min(Comparator.comparing(WorkflowInfo::updated))
+                        .orElseThrow();
         int order = failures.higherEntry(cluster.sim().now().minus(DAY)).getValue();
         repaired = true;
         WorkflowHandle<Void> failure = job().handle(oldest.key());
