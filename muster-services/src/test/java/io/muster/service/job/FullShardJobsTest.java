@@ -86,7 +86,7 @@ class FullShardJobsTest {
         services.jobs().register(new Mailer(), "send", JobOptions.DEFAULT.withRetention(HOUR), HOUR.multipliedBy(3));
         var registry = services.workflowRegistry();
         registry.register(Page.class, WorkflowOptions.named("page"), HOUR, Page::new);
-        registry.register(Book.class, WorkflowOptions.named("book"), Book::new);
+        registry.register(Book.class, WorkflowOptions.named("book"), Duration.ofDays(2), Book::new);
         registry.register(Broken.class, WorkflowOptions.named("broken"), Broken::new);
         registry.register(Caller.class, WorkflowOptions.named("caller"), Caller::new);
         services.entities()
@@ -204,6 +204,16 @@ class FullShardJobsTest {
         assertThrows(IllegalArgumentException.class, () -> services()
                 .jobs()
                 .register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
+    }
+
+    @Test
+    void aWindowThatOlderMembersWouldDiscardIsRefused() {
+        cluster = new ServiceCluster(1, Map.of("muster.shards", "1"), FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
+        cluster.sim().crash("n3");
+        pass(Duration.ZERO);
+
+        assertCode("MUSTER-0871", () -> services().workflows().start(Book.class, "long", 0));
+        assertTrue(services().workflows().start(Page.class, "short", 1).created());
     }
 
     @Test

@@ -108,7 +108,7 @@ final class EvictionWorkload implements Workload {
 
     @Override
     public Request next(String id, SplittableRandom random) {
-        if (reports.size() < NEW_REPORTS_MAX && random.nextBoolean()) {
+        if (reports.size() < NEW_REPORTS_MAX && random.nextInt(3) > 0) {
             reports.add(id);
             return services -> services.workflows().start(Report.class, id, true);
         }

@@ -90,16 +90,17 @@ class MixedRunTest {
     @Tag("deep")
     void fullShardsEvictUnderFaults() {
         Tally tally = new Tally();
-        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 10))) {
+        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 8))) {
             MixedRun.run(
                     seed,
                     List.of(
                             new EvictionWorkload(tally),
                             new TransferWorkload(Keys.SENT, tally),
-                            new PureStepWorkload(tally)),
+                            new PureStepWorkload(tally), new TopicWorkload(tally), new LockWorkload(tally), new CollectionWorkload(Keys.SENT, tally)),
                     tally);
         }
-        assertEquals(
+        System.out.println("mixed run with full shards: " + tally);
+ assertEquals(
                 List.of(),
                 tally.missing().stream()
                         .filter(outcome -> outcome.startsWith("eviction"))

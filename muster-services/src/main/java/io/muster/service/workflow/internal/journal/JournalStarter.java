@@ -154,6 +154,14 @@ final class JournalStarter {
                 && start.options().startAt() <= client.node().host().clock().millis();
     }
 
+    /** Leaves out the window of a key while older nodes would discard it, unless the key would then be free too early. */
+    private StoredStart forShard(ShardId shard, StoredStart start) {
+        if (start.keyWindow() > start.retention()) {
+            client.requireLevel(shard, 4, "a keyWindow beyond the retention");
+        }
+        return start.keyWindow() == 0 || client.hasLevel(shard, 4) ? start : start.withKeyWindow(0);
+    }
+
     /** Returns the command of a start. */
     static JournalCommand.Start command(RunKey key, StoredStart start, JournalCommand.@Nullable Launch launch) {
         long hash = ByteBuffer.wrap(Payloads.sha256(start.input().array())).getLong();
@@ -181,7 +189,7 @@ final class JournalStarter {
         JournalReply reply = engine.call(
                 key,
                 shard,
-                command(key, start, level2 ? launch(start, launch.signal()) : null),
+                command(key, forShard(shard, start), level2 ? launch(start, launch.signal()) : null),
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, level2 ? launch.context() : Map.of());
@@ -251,7 +259,7 @@ final class JournalStarter {
         for (int i = 0; i < keys.size(); i++) {
             StoredStart stored = starts.get(i);
             RunKey key = new RunKey(stored.type(), keys.get(i));
-            JournalCommand.Start start = command(key, stored, launch(stored, null));
+            JournalCommand.Start start = command(key, forShard(engine.shard(key), stored), launch(stored, null));
             int size = client.size(start);
             if (size + BATCH_OVERHEAD > commandSize) {
                 throw new CommandRejectedException(
