@@ -208,7 +208,8 @@ class FullShardJobsTest {
 
     @Test
     void aWindowThatOlderMembersWouldDiscardIsRefused() {
-        cluster = new ServiceCluster(1, Map.of("muster.shards", "1"), FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
+        cluster = new ServiceCluster(
+                1, Map.of("muster.shards", "1"), FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
         cluster.sim().crash("n3");
         pass(Duration.ZERO);
 

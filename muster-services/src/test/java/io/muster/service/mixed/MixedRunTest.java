@@ -96,11 +96,14 @@ class MixedRunTest {
                     List.of(
                             new EvictionWorkload(tally),
                             new TransferWorkload(Keys.SENT, tally),
-                            new PureStepWorkload(tally), new TopicWorkload(tally), new LockWorkload(tally), new CollectionWorkload(Keys.SENT, tally)),
+                            new PureStepWorkload(tally),
+                            new TopicWorkload(tally),
+                            new LockWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
                     tally);
         }
         System.out.println("mixed run with full shards: " + tally);
- assertEquals(
+        assertEquals(
                 List.of(),
                 tally.missing().stream()
                         .filter(outcome -> outcome.startsWith("eviction"))

@@ -154,7 +154,9 @@ final class JournalStarter {
                 && start.options().startAt() <= client.node().host().clock().millis();
     }
 
-    /** Leaves out the window of a key while older nodes would discard it, unless the key would then be free too early. */
+    /**
+     * Leaves out the window of a key while older nodes would discard it, unless the key would then be free too early.
+     */
     private StoredStart forShard(ShardId shard, StoredStart start) {
         if (start.keyWindow() > start.retention()) {
             client.requireLevel(shard, 4, "a keyWindow beyond the retention");
