@@ -42,7 +42,7 @@ final class Residue {
     private static List<String> sessionsAndKeys(Group group, Instant since) {
         ReplicatedState state = (ReplicatedState) field(field(group, "state"), "state");
         List<String> found = new ArrayList<>();
-        int keys = (int) field(field(field(state, "keys"), "rows"), "size");
+        int keys = state.keys().usage().keys();
         if (keys > 0) {
             found.add(keys + " idempotency keys");
         }
