@@ -83,7 +83,7 @@ class SimulatedWeekTest extends OutboxFixture {
     void aThousandUnkeyedJobsASecond() throws Exception {
         long held = week(64 << 10, 1000.0 / 6144 / 8, 144, (from, to) -> job().enqueueAll(
                         IntStream.range(from, to)
-                                .mapToObj(order -> new Order(order, fails(order) ? "x".repeat(8000) : ""))
+                                .mapToObj(order -> new Order(order, fails(order) ? "x".repeat(16_000) : ""))
                                 .toList(),
                         order -> null,
                         order -> StartOptions.DEFAULT));
