@@ -163,6 +163,24 @@ class FullShardJobsTest {
     }
 
     @Test
+    void aRepeatedSignalWithStartFindsItsEvictedRun() throws Exception {
+        open("evict");
+        var workflows = services().workflows();
+        var first = workflows.signalWithStart(Page.class, "k", 8000, "go", "", "once", StartOptions.DEFAULT);
+        fill("a");
+        pass(Duration.ofMinutes(2));
+        fill("b");
+
+        assertCode("MUSTER-0987", first::poll);
+        assertEquals(
+                first.runId(),
+                workflows
+                        .signalWithStart(Page.class, "k", 8000, "go", "", "once", StartOptions.DEFAULT)
+                        .runId());
+        assertCode("MUSTER-0882", () -> first.signal("go", "", "twice"));
+    }
+
+    @Test
     void entitiesAndSchedulesTakeTheRoomOfFinishedWork() {
         open("evict");
         fill("a");

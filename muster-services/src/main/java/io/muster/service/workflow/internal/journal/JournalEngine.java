@@ -239,7 +239,7 @@ final class JournalEngine implements WorkflowEngine {
         Host host = client.node().host();
         long deadline = Waits.deadline(host, client.options().timeout());
         for (int round = 0; round == 0 || Waits.left(host, deadline).isPositive(); round++) {
-            JournalQueries.SignalRoom room = admit(key, shard, signal, value);
+            JournalQueries.SignalRoom room = admit(key, shard, signal, value, idempotencyKey);
             if (idempotencyKey != null && idempotencyKey.equals(room.firstSignalKey())) {
                 return;
             }
@@ -259,10 +259,11 @@ final class JournalEngine implements WorkflowEngine {
     }
 
     /** Refuses a signal that has no room, without a write. */
-    private JournalQueries.SignalRoom admit(RunKey key, ShardId shard, String signal, Bytes value) {
+    private JournalQueries.SignalRoom admit(
+            RunKey key, ShardId shard, String signal, Bytes value, @Nullable String idempotencyKey) {
         sensitive.reportTo(shard);
-        JournalQueries.SignalRoom room = read(
-                shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, new JournalQueries.SignalTo(key, signal));
+        var asked = new JournalQueries.SignalTo(key, signal, client.hasLevel(shard, 4) ? idempotencyKey : null);
+        JournalQueries.SignalRoom room = read(shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, asked);
         if (room == null) {
             throw Refusals.unknown(key.type(), key.key());
         }
@@ -290,7 +291,7 @@ final class JournalEngine implements WorkflowEngine {
             throw Refusals.otherRequest(type, name);
         }
         if (known == null) {
-            admit(key, shard, request.name(), request.value());
+            admit(key, shard, request.name(), request.value(), null);
             JournalCommand command = new JournalCommand.Request(key, id, request.name(), request.value());
             if (call(key, shard, command, client.options()).status() == JournalReply.Status.FULL) {
                 throw Refusals.tooManySignals(type, name);

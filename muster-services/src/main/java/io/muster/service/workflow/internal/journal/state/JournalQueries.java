@@ -34,8 +34,11 @@ public final class JournalQueries {
     /** The keys of some executions. */
     public record Keys(List<RunKey> keys) {}
 
-    /** Asks whether a signal has room. */
-    public record SignalTo(RunKey key, String name) {}
+    /** Asks whether a signal has room. A receipt has only a hash of the key of its first signal, and needs the key. */
+    public record SignalTo(
+            RunKey key,
+            String name,
+            @Added(level = 4) @Nullable String idempotencyKey) {}
 
     /**
      * What decides whether a signal has room.
@@ -116,7 +119,9 @@ public final class JournalQueries {
                 Execution run = tables.find(signal.key());
                 Receipt receipt = run == null ? tables.receipts.find(signal.key()) : null;
                 if (receipt != null) {
-                    return new SignalRoom(receipt.runId(), false, 0, null);
+                    String id = signal.idempotencyKey();
+                    boolean first = id != null && tables.receipts.startedWith(signal.key(), receipt.runId(), id);
+                    return new SignalRoom(receipt.runId(), false, 0, first ? id : null);
                 }
                 return run == null
                         ? null
