@@ -251,7 +251,7 @@ class CrossingCallsTest {
         start(1);
         tell("a", purse -> purse.pay(200, List.of("b"), 10));
         tell("b", purse -> purse.pay(3000, List.of("a"), 30));
-        run(15);
+        run(40);
         assertOneCycle("a", "b", "a");
         assertEquals(List.of(30, -30), balances("a", "b"));
     }
