@@ -214,6 +214,8 @@ class ProblemsPageTest {
         browser.screenshot(screenshot);
         browser.click(bar + " button", action + " selected");
         browser.awaitText("#notice", action + ": " + rows + " of " + rows + " done");
+        browser.awaitText(
+                ".view p", bar.contains("execution") ? "No execution matches" : "no dead letters with this cause");
     }
 
     private void repairWork() throws IOException {

@@ -42,7 +42,7 @@ export class Selection {
 
   /** Returns the box that selects the page, and a button for each action that a selected row offers. */
   bar() {
-    if (!state.node.admin || !this.#rows.length) return '';
+    if (!state.node.admin || !this.#rows.length) return element('div', '');
     const labels = new Set(this.#offered().map(([label]) => label));
     return element('div', 'selection',
       element('label', 'muted', this.#box('Select all', this.#chosen.size === this.#rows.length, () => this.#rows),
