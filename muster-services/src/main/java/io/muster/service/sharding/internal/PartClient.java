@@ -82,8 +82,9 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.level(shard, 2);
     }
 
-    /** Returns whether a shard is known to have a command level, without a wait. */
+    /** Returns whether a shard is known to have a command level, without waiting for an upgrade. */
     public boolean hasLevel(ShardId shard, int level) {
+        shards.awaitReplay(shard, options().timeout());
         return shards.level(shard, level) >= level;
     }
 
