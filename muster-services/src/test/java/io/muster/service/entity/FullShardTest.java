@@ -10,6 +10,7 @@ import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
+import io.muster.service.sharding.ShardStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +93,9 @@ class FullShardTest {
         cluster.close();
     }
 
-    /** Returns what counts against the limit, which idempotency keys do not. */
     private long bytes() {
-        return cluster.on("n1").node().metrics().entrySet().stream()
-                .filter(metric -> metric.getKey().startsWith("muster_shard_bytes{"))
-                .mapToLong(Map.Entry::getValue)
+        return cluster.on("n1").sharding().status().stream()
+                .mapToLong(ShardStatus::bytes)
                 .sum();
     }
 

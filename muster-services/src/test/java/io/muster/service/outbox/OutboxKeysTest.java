@@ -65,7 +65,7 @@ class OutboxKeysTest extends OutboxFixture {
         pass(0.5);
         assertEquals(stored + 3, told.size());
         assertEquals(
-                metric("muster_shard_bytes{group=\"muster-shard-0\"}") + metric("muster_idempotency_used_bytes"),
+                metric("muster_shard_bytes{group=\"muster-shard-0\"}"),
                 services().sharding().status().getFirst().bytes());
     }
 }

@@ -7,7 +7,6 @@ import io.muster.service.sharding.Sharding;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Implements {@link Sharding}. */
 final class ShardOperations implements Sharding {
@@ -25,14 +24,12 @@ final class ShardOperations implements Sharding {
 
     @Override
     public List<ShardStatus> status() {
-        Map<String, Long> metrics = shards.node().metrics();
         return shards.layout().all().stream()
                 .map(id -> new ShardStatus(
                         id.name(),
                         id.group(),
                         shards.leader(id),
-                        shards.bytes(id)
-                                + metrics.getOrDefault("muster_idempotency_bytes{group=\"" + id.name() + "\"}", 0L),
+                        shards.bytes(id),
                         shards.peek(id, state -> state.outbox().size(), 0)))
                 .toList();
     }
