@@ -25,17 +25,41 @@ class OutboxKeysTest extends OutboxFixture {
         writeEveryKind(writer, "x");
         writer.tell(inbox().key("chosen"), inbox -> inbox.add("y"));
         writer.commit();
-        pass(3);
+        pass(8);
         assertEquals(List.of(3L, 0L), keys(), "two signals and the chosen key");
 
         writer = writer();
         writer.publish(topic("t"), "in doubt");
         execute("update muster_outbox set doubts = 1");
-        pass(5);
+        pass(10);
 
         assertEquals(List.of("x", "in doubt"), published("t"));
         assertEquals(0, rows());
         assertEquals(List.of(3L, 1L), keys());
+    }
+
+    @Test
+    void aRowWhoseDeletionAFailoverOfTheDatabaseLosesTakesEffectOnce() throws SQLException {
+        open();
+        // The database is unreachable, or the replica has taken over and only the relay is late.
+        for (String failing : List.of("muster_outbox", UPDATE)) {
+            String name = "t" + failing.length();
+            publish(name, "once");
+            execute("create table replica as select * from muster_outbox");
+            pass(0.5);
+            assertEquals(List.of("once"), published(name));
+
+            fails = sql -> sql.contains(failing);
+            execute("insert into muster_outbox select * from replica");
+            execute("drop table replica");
+            pass(10);
+            assertEquals(1, rows());
+            fails = sql -> false;
+            pass(15);
+
+            assertEquals(0, rows());
+            assertEquals(List.of("once"), published(name));
+        }
     }
 
     @Test
