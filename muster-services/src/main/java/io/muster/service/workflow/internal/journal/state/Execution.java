@@ -132,32 +132,16 @@ public record Execution(
     }
 
     Execution withExtras(Extras next) {
-        return new Execution(
-                origin,
-                state,
-                cancel,
-                await,
-                length,
-                bytes,
-                token,
-                updated,
-                status,
-                stall,
-                failure,
-                retry,
-                result,
-                details,
-                compensating,
-                cut,
-                fault,
-                firstInput,
-                lastWait,
-                next.stored());
+        return with(origin, fault, firstInput, next);
     }
 
     Execution withoutDetails() {
+        return with(origin.withInput(Bytes.EMPTY, null), null, null, extras().with(extras().compensations(), null));
+    }
+
+    private Execution with(Origin nextOrigin, @Nullable Fault nextFault, @Nullable Bytes nextInput, Extras nextExtras) {
         return new Execution(
-                origin.withInput(Bytes.EMPTY, null),
+                nextOrigin,
                 state,
                 cancel,
                 await,
@@ -173,10 +157,10 @@ public record Execution(
                 details,
                 compensating,
                 cut,
-                null,
-                null,
+                nextFault,
+                nextInput,
                 lastWait,
-                extras().with(extras().compensations(), null).stored());
+                nextExtras.stored());
     }
 
     /** Returns the input that the execution was started with, or null if it is no longer kept. */
