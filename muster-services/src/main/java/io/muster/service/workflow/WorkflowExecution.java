@@ -88,6 +88,7 @@ public interface WorkflowExecution {
      * a new key. A child continues in the same way.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution cannot be retried; the text says why
+     * @throws io.muster.OverloadedException if the shard has a store, and its open work takes twice its limit
      */
     default void retry() {
         throw new UnsupportedOperationException("retry");
@@ -138,6 +139,7 @@ public interface WorkflowExecution {
      * Runs a closed or parked execution again from the top, with its first input and a new run id.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution is active, or its input is not kept
+     * @throws io.muster.OverloadedException if the shard has a store, and its open work takes twice its limit
      */
     default void restart() {
         throw new UnsupportedOperationException("restart");

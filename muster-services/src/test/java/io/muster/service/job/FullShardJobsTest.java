@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,14 +71,27 @@ class FullShardJobsTest {
         }
     }
 
+    /** Ends as soon as it has answered. */
+    record Quote() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            wf.receiveRequest("price", String.class).answer("12");
+            wf.publish("stage", "quoted");
+            return "x".repeat(30_000);
+        }
+    }
+
     interface Cart {
         @Rpc(persisted = true)
         int add(String item);
     }
 
     private void open(String whenFull) {
-        Map<String, String> properties =
-                Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", "muster.workflow.when-full", whenFull);
+        open("muster.workflow.when-full", whenFull);
+    }
+
+    private void open(String key, String value) {
+        Map<String, String> properties = Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", key, value);
         cluster = new ServiceCluster(1, properties, FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
         pass(Duration.ofSeconds(4));
     }
@@ -89,6 +103,7 @@ class FullShardJobsTest {
         registry.register(Book.class, WorkflowOptions.named("book"), Duration.ofDays(2), Book::new);
         registry.register(Broken.class, WorkflowOptions.named("broken"), Broken::new);
         registry.register(Caller.class, WorkflowOptions.named("caller"), Caller::new);
+        registry.register(Quote.class, WorkflowOptions.named("quote"), Quote::new);
         services.entities()
                 .register(EntityType.<Cart>builder("cart", Cart.class, self -> String::length)
                         .build());
@@ -178,6 +193,44 @@ class FullShardJobsTest {
                         .signalWithStart(Page.class, "k", 8000, "go", "", "once", StartOptions.DEFAULT)
                         .runId());
         assertCode("MUSTER-0882", () -> first.signal("go", "", "twice"));
+    }
+
+    @Test
+    void answersAndPublishedValuesStayAsLongAsTheResult() throws Exception {
+        open("evict");
+        WorkflowHandle<String> quote = services().workflows().start(Quote.class, "q", "");
+        fill("a");
+
+        assertEquals("12", quote.request("price", "", String.class, "once", LIMIT));
+        quote.await(LIMIT);
+        assertEquals(List.of(), quote.history());
+        assertEquals("12", quote.request("price", "", String.class, "once", LIMIT));
+        assertEquals(Optional.of("quoted"), quote.published("stage", String.class));
+
+        pass(Duration.ofMinutes(2));
+        fill("b");
+        assertCode("MUSTER-0987", () -> quote.published("stage", String.class));
+    }
+
+    @Test
+    void repairsDoNotMoveAWholeStoreToTheHeap() throws Exception {
+        open("muster.workflow.store-max-bytes", "1MiB");
+        List<WorkflowHandle<String>> ended = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            ended.add(services().workflows().start(Quote.class, "q" + i, "x".repeat(30_000)));
+            ended.getLast().terminate("stopped");
+        }
+        WorkflowHandle<String> failed = services().workflows().start(Broken.class, "f", "");
+        failed.await(LIMIT);
+
+        ended.subList(0, 5).forEach(WorkflowHandle::restart);
+        pass(Duration.ZERO);
+        assertThrows(OverloadedException.class, ended.getLast()::restart);
+        assertThrows(OverloadedException.class, failed::retry);
+
+        ended.getFirst().terminate("stopped");
+        assertDoesNotThrow(() -> failed.retry());
+        assertDoesNotThrow(ended.getLast()::restart);
     }
 
     @Test

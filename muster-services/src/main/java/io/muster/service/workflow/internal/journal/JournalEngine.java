@@ -392,6 +392,7 @@ final class JournalEngine implements WorkflowEngine {
         RunKey key = new RunKey(type, name);
         WorkflowType code = catalog.workflow(type);
         client.requireLevel2(shard(key), "restart");
+        room().forReopening(shard(key), key);
         call(
                 key,
                 new JournalCommand.Restart(

@@ -48,6 +48,7 @@ final class JournalRepairs {
 
     void retry(RunKey key, int slot, boolean anew) {
         Inspection inspection = new Inspection(key, slot, anew).inspect();
+        engine.room().forReopening(engine.shard(key), key);
         inspection.explanations.forEach(explain -> engine.call(explain.key(), explain));
         // Below command level 4 every retry gives new keys.
         boolean own = anew && client.awaitLevel(engine.shard(key), 4);

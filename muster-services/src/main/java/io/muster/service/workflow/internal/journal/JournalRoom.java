@@ -12,6 +12,7 @@ import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,28 @@ record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply> client
             throw new OverloadedException(exhausted.get(), Driver.IDLE, null);
         }
         require(shard, bytes);
+    }
+
+    /**
+     * Throws {@link OverloadedException} if a retry or a restart would move a body from the store to a shard whose open
+     * work takes twice its limit. A store can hold far more than the heap.
+     */
+    void forReopening(ShardId shard, RunKey key) {
+        if (client.hasLevel(shard, 4)
+                && isCrowded(shard, Consistency.LOCAL)
+                && isCrowded(shard, Consistency.LINEARIZABLE)
+                && Boolean.TRUE.equals(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.UNCOUNTED, key))) {
+            throw new OverloadedException(
+                    shard.name() + " (its open work takes twice muster.shard.max-bytes: repeat the retry or the restart"
+                            + " when some of it has ended)",
+                    Driver.IDLE,
+                    null);
+        }
+    }
+
+    private boolean isCrowded(ShardId shard, Consistency level) {
+        ShardUsage usage = client.usage(shard, level);
+        return usage.used() - usage.finished() > 2 * usage.limit();
     }
 
     /**

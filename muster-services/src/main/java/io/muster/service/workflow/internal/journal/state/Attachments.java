@@ -89,6 +89,13 @@ public final class Attachments {
             return storedForRetry == null ? ForRetry.NONE : storedForRetry;
         }
 
+        /** Returns the requests and the published values, which callers may wait for, or null if there are none. */
+        @Nullable
+        Kept forCallers() {
+            Kept kept = new Kept(new Annex(annex.published(), List.of()), requests, List.of(), null);
+            return kept.equals(NONE) ? null : kept;
+        }
+
         /** Returns the request with an id, or null. */
         public @Nullable Request request(String id) {
             return requests.stream()

@@ -67,7 +67,7 @@ final class Eviction implements FinishedWork {
         }
         JournalTables.Copy copy = closed.copy(entry);
         Terms terms = terms(entry, copy.execution());
-        closed.replace(entry, terms.rank() == entry.lane().rank() ? copy.withoutJournal() : copy, terms);
+        closed.replace(entry, terms.rank() == entry.lane().rank() ? copy.slim() : copy, terms);
         return true;
     }
 

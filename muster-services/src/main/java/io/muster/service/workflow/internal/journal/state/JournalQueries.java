@@ -176,6 +176,13 @@ public final class JournalQueries {
                         : null;
             });
 
+    /** Returns whether an execution is closed, and its body may not count against the limit. Since command level 4. */
+    public static final ShardQuery<RunKey, Boolean> UNCOUNTED = of(
+            "uncounted",
+            RunKey.class,
+            Boolean.class,
+            (tables, key) -> tables.allowance.value() > 0 && tables.closed.contains(key));
+
     public static final List<ShardQuery<?, ?>> ALL = List.of(
             FIND,
             CLOSED,
@@ -192,7 +199,8 @@ public final class JournalQueries {
             PUBLISHED,
             REQUEST,
             PARENT,
-            MATCH);
+            MATCH,
+            UNCOUNTED);
 
     private JournalQueries() {}
 

@@ -98,9 +98,14 @@ public final class JournalTables {
                     attached);
         }
 
-        /** Returns what a full shard keeps of a closed execution at first. */
+        /** Returns the description and the result of a closed execution. */
         Copy withoutJournal() {
             return new Copy(execution.withoutDetails(), Map.of(), null);
+        }
+
+        /** Returns what a full shard keeps of a closed execution at first, from command level 4 on. */
+        Copy slim() {
+            return new Copy(execution.withoutDetails(), Map.of(), kept().forCallers());
         }
 
         /** Returns the attachments, or {@link Attachments.Kept#NONE}. */
