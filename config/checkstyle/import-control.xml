@@ -220,6 +220,7 @@
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec|release|inspect)" regex="true" exact-match="true"/>
+    <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="http">

@@ -37,6 +37,10 @@ final class MetricsCollector {
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())
                 .toList());
+        parts.counters().telemetry().measureKeys(name -> {
+            LocalGroup group = parts.groups().get(name);
+            return group == null ? 0 : group.state().keys().usage().bytes();
+        });
         gauges.put("muster_idempotency_budget_bytes", keys::maxBytes);
         gauges.put(
                 "muster_idempotency_used_bytes",

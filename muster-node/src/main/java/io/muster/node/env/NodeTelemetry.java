@@ -3,6 +3,7 @@ package io.muster.node.env;
 import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
+import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -30,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry implements Telemetry {
+public final class NodeTelemetry implements Telemetry, KeySizes {
+    private volatile KeySizes keySizes = group -> 0;
+
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int ADDED_MAX = 10_000;
     private static final String LABEL = "[a-zA-Z_]\\w*=\"[^\"\\\\\\n]*\"";
@@ -299,5 +302,15 @@ public final class NodeTelemetry implements Telemetry {
                 }
             };
         }
+    }
+
+    /** Sets the source of {@link #keyBytes}, once the groups exist. */
+    public void measureKeys(KeySizes source) {
+        keySizes = source;
+    }
+
+    @Override
+    public long keyBytes(String group) {
+        return keySizes.keyBytes(group);
     }
 }

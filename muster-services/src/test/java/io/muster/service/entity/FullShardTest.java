@@ -185,4 +185,14 @@ class FullShardTest {
         cluster.sim().runFor(Duration.ofSeconds(3));
         assertEquals(0, bytes());
     }
+
+    @Test
+    void theSizeOfAShardIncludesManyIdempotencyKeys() {
+        start(1);
+        for (int i = 0; i < 600; i++) {
+            notes.ref("a").key("k" + i).tell(Note::erase);
+        }
+        cluster.sim().runFor(Duration.ofSeconds(3));
+        assertEquals(64 << 10, bytes());
+    }
 }

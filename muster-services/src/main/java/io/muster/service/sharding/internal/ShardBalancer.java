@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class ShardBalancer {
     private static final String TOPIC = "muster.shards.offer";
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+    /** How long work that needs another build waits for the running work of its shard, before that is interrupted. */
+    private static final Duration WAIT_FOR_CODE_MAX = Duration.ofMinutes(5);
+
     private static final Duration ASK = Duration.ofMillis(500);
     private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
 
@@ -47,6 +51,7 @@ final class ShardBalancer {
     private final Map<String, Definition> declined = new TreeMap<>();
 
     private final Map<ShardId, Long> nextMove = new TreeMap<>();
+    private final Map<ShardId, Long> urgentMove = new TreeMap<>();
     private volatile int weight;
     private volatile Offer own = Offer.NONE;
     private volatile boolean stopped;
@@ -162,11 +167,13 @@ final class ShardBalancer {
     /** Gives a shard to one of the members that can run its waiting work. */
     private void giveAwayForCode(ShardRunner runner, Map<String, Definition> able) {
         ShardId id = runner.id();
+        if (able.isEmpty() || stopped || shards.leadingTerm(id) == 0) {
+            urgentMove.remove(id);
+            return;
+        }
+        long urgentAt = urgentMove.computeIfAbsent(id, first -> Waits.deadline(node.host(), WAIT_FOR_CODE_MAX));
         Long notBefore = nextMove.get(id);
-        if (able.isEmpty()
-                || stopped
-                || shards.leadingTerm(id) == 0
-                || (notBefore != null && Waits.left(node.host(), notBefore).isPositive())) {
+        if (notBefore != null && Waits.left(node.host(), notBefore).isPositive()) {
             return;
         }
         // Two builds may each have work that only the other can run, so each gets time for its own.
@@ -176,7 +183,7 @@ final class ShardBalancer {
                         voters(node.glance(id.name())).stream()
                                 .filter(able::containsKey)
                                 .toList())
-                .filter(voter -> runner.quiesce())
+                .filter(voter -> !Waits.left(node.host(), urgentAt).isPositive() || runner.quiesce())
                 .ifPresent(voter -> {
                     declined.put(id.name(), Objects.requireNonNull(able.get(voter)));
                     own = own.declining(declined.keySet());

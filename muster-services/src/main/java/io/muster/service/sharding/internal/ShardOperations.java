@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.Backup;
+import io.muster.apply.KeySizes;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
@@ -10,6 +11,11 @@ import java.util.List;
 
 /** Implements {@link Sharding}. */
 final class ShardOperations implements Sharding {
+    /**
+     * Keys count in whole units, so that a shard without rows reports 0 although a few keys remain for their window.
+     */
+    private static final long KEY_UNIT = 64 << 10;
+
     private static final int WEIGHT_MAX = 1000;
 
     private final Shards shards;
@@ -29,7 +35,7 @@ final class ShardOperations implements Sharding {
                         id.name(),
                         id.group(),
                         shards.leader(id),
-                        shards.bytes(id),
+                        shards.bytes(id) + keyBytes(id),
                         shards.peek(id, state -> state.outbox().size(), 0)))
                 .toList();
     }
@@ -60,5 +66,11 @@ final class ShardOperations implements Sharding {
     @Override
     public Backup backup(OutputStream out, Duration timeout) {
         return shards.node().administration().backup(out, timeout);
+    }
+
+    private long keyBytes(ShardId id) {
+        return shards.node().telemetry() instanceof KeySizes sizes
+                ? sizes.keyBytes(id.name()) / KEY_UNIT * KEY_UNIT
+                : 0;
     }
 }
