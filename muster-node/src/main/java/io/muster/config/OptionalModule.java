@@ -20,10 +20,11 @@ enum OptionalModule {
             alerts.webhook-url alerts.webhook-token alerts.events alerts.attempts=10 backup.target-timeout=1h
             backup.cron backup.directory backup.keep=7 lease.ttl collections.max-bytes=128MiB
             topics.max-bytes=128MiB scheduling.after-recovery=skip workflow.verify=false workflow.store=heap
-            workflow.store-max-bytes workflow.max-activities=256 workflow.engine=muster temporal.target shards=12
+            workflow.store-max-bytes workflow.when-full=evict workflow.max-activities=256 workflow.burst-activities=8
+            workflow.engine=muster temporal.target shards=12
             shard.max-bytes=32MiB shard.weight=1 shard.rebalance-delay=10s shard.rebalance-interval=1s
             shard.handover-timeout=2s placement.replicas=3 placement.zone-prefix=zone placement.grace=5m
-            placement.drain=false sql.create-tables=true workflow.burst-activities=8
+            placement.drain=false sql.create-tables=true
             """),
     CDI("io.muster.cdi.extension.model.CdiKeys", """
             checks.determinism=error services scheduling.adopt=false sql.data-source

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.spi.ConfigKey;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The configuration keys for limits, calls, sessions, health and tracing. */
 public final class RuntimeKeys {
@@ -95,9 +96,9 @@ public final class RuntimeKeys {
             .describe("Maximum idempotency keys in a group. If it is set, the oldest are evicted first. If not, a"
                     + " full group refuses new keys.");
 
-    public static final ConfigKey<Long> IDEMPOTENCY_MAX_BYTES = KEYS.size(
+    public static final ConfigKey<Optional<Long>> IDEMPOTENCY_MAX_BYTES = KEYS.size(
                     "muster.idempotency.max-bytes", "1KiB", "1TiB")
-            .computedDefault("a quarter of the heap")
+            .optional("a quarter of the heap")
             .describe("Heap for the idempotency keys of all groups of a node. Beyond it, new keys are refused.");
 
     public static final ConfigKey<MusterConfig.Readiness> HEALTH_READINESS = KEYS.choice(
@@ -149,6 +150,6 @@ public final class RuntimeKeys {
 
     /** Returns the heap that idempotency keys may take on a node with a given heap. */
     public static long keyBudget(MusterConfig config, long heap) {
-        return config.number(IDEMPOTENCY_MAX_BYTES.definition()).orElse(heap / 4);
+        return config.get(IDEMPOTENCY_MAX_BYTES).orElse(heap / 4);
     }
 }

@@ -58,8 +58,7 @@ public final class NodeMetrics {
 
     private static KeyBudget keyBudget(MusterConfig config) {
         long heap = Runtime.getRuntime().maxMemory();
-        boolean set =
-                config.text(RuntimeKeys.IDEMPOTENCY_MAX_BYTES.definition()).isPresent();
+        boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
         return new KeyBudget(RuntimeKeys.keyBudget(config, heap), set ? 0 : heap / 4 * 3);
     }
 
