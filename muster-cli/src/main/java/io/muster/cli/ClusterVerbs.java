@@ -47,7 +47,7 @@ class ClusterVerbs extends OfflineVerbs {
         output.either(fields, () -> {
             output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
                     + node.reason().map(reason -> " is not ready: " + reason).orElse(" is ready"));
-            problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
+
             output.table(
                     node.groups(),
                     "group",
@@ -59,6 +59,7 @@ class ClusterVerbs extends OfflineVerbs {
                     "snapshot=snapshotIndex");
             ifOffered(() -> client().releaseOperations().status())
                     .forEach(status -> output.line(ReleaseVerbs.summary(status)));
+            problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
             node.groups().stream()
                     .flatMap(group -> Stream.ofNullable(group.warning()))
                     .distinct()

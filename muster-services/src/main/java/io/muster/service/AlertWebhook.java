@@ -25,6 +25,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
@@ -39,6 +40,7 @@ final class AlertWebhook {
     private static final int TIMEOUT_UNITS = 10;
     private static final int LOOK_UNITS = 2;
     private static final int LASTING_UNITS = 10;
+    private static final int REPOST_UNITS = 300;
     private static final String PROBLEM = "Problem";
     private static final String SOLVED = "ProblemSolved";
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
@@ -55,6 +57,7 @@ final class AlertWebhook {
     private final Duration unit;
     private final BlockingQueue<Alert> queue = new ArrayBlockingQueue<>(QUEUE);
     private final AtomicLong missed = new AtomicLong();
+    private final AtomicBoolean hasDropped = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile IntConsumer onDrop = count -> {};
     private volatile @Nullable Thread sender;
@@ -87,6 +90,7 @@ final class AlertWebhook {
         onDrop = count -> {
             dropped.add(count);
             missed.addAndGet(count);
+            hasDropped.set(true);
         };
         node.listen(event -> offer(event, node.host().clock().instant()));
         // Not a thread of the host: it waits for a real socket, which a simulated task must not do.
@@ -102,12 +106,17 @@ final class AlertWebhook {
 
         ProblemChanges changes = new ProblemChanges(identity.id(), unit.multipliedBy(LASTING_UNITS));
         AtomicLong nextLook = new AtomicLong(host.nanoTime());
+        AtomicLong nextRepost = new AtomicLong(Waits.deadline(host, unit.multipliedBy(REPOST_UNITS)));
         Driver driver = Driver.dedicated(host, "muster-alert-problems");
         driver.start(() -> {
             if (isStopping()) {
                 driver.stop();
             } else if (!Waits.left(host, nextLook.get()).isPositive()) {
                 ProblemMonitor.View view = monitor.view();
+                if (!Waits.left(host, nextRepost.get()).isPositive() && hasDropped.getAndSet(false)) {
+                    nextRepost.set(Waits.deadline(host, unit.multipliedBy(REPOST_UNITS)));
+                    changes.repost(view);
+                }
                 for (ProblemChanges.Change change : changes.update(view, host.nanoTime())) {
                     Map<String, @Nullable Object> fields = Json.fields(change.problem());
                     fields.remove("example");

@@ -250,12 +250,6 @@ public enum Operation {
 
     /** Returns a request with names and values in turn. */
     public Call named(@Nullable Object... arguments) {
-        for (int i = 0; i < arguments.length; i += 2) {
-            if (arguments[i + 1] != null && !declaration.takes(String.valueOf(arguments[i]))) {
-                throw new IllegalArgumentException("'" + arguments[i] + "' is no parameter of " + declaration.path()
-                        + ": use " + String.join(", ", declaration.parameters()).replace("!", ""));
-            }
-        }
         return new Call(declaration, Arrays.asList(arguments));
     }
 }

@@ -18,6 +18,9 @@ public final class Causes {
     private static final Pattern WORD = Pattern.compile(
             "(MUSTER-\\d{4}|(?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*|(?<=activity )'[^']*')|[\\w-]*\\d[\\w-]*");
 
+    /** An address, a URL or a file path. */
+    private static final Pattern LOCATOR = Pattern.compile("\\S*[@/\\\\]\\S*");
+
     private Causes() {}
 
     /** Returns the step and the classes of the outermost and the innermost exception, or the reason without figures. */
@@ -34,7 +37,9 @@ public final class Causes {
     /** Like the other {@code of}, given the class of the innermost exception, or the empty string. */
     public static String of(String failure, String root) {
         String outer = ATTEMPT.matcher(Redaction.withoutValues(failure)).replaceFirst("");
-        String keyless = outer.startsWith("MUSTER-") ? KEY.matcher(outer).replaceAll("#") : outer;
+        String keyless = outer.startsWith("MUSTER-")
+                ? KEY.matcher(outer).replaceAll("#")
+                : LOCATOR.matcher(outer).replaceAll("#");
         String cause = Names.shown(
                 WORD.matcher(keyless)
                         .replaceAll(word -> word.group(1) == null ? "#" : Matcher.quoteReplacement(word.group(1))),

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the problems in the status of a node's groups. It takes no lock that a stuck group may hold. Thread-safe. */
 final class NodeProblems {
@@ -110,6 +111,11 @@ final class NodeProblems {
     /** Returns the problems of this node itself. */
     List<Problem> own(List<ClusterStatus> groups) {
         List<Problem> found = new ArrayList<>(of(groups));
+        groups.stream()
+                .filter(group -> group.failure() == null)
+                .flatMap(group -> Stream.ofNullable(StuckThreads.in(group, node.config())))
+                .findFirst()
+                .ifPresent(reason -> found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", reason)));
         unready.get()
                 .ifPresent(reason ->
                         found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", Redaction.withoutValues(reason))));

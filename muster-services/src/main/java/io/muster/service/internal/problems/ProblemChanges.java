@@ -13,6 +13,9 @@ import java.util.Set;
  * before its end is, so that a restart or an election raises no alert. Not thread-safe.
  */
 public final class ProblemChanges {
+    /** Bounds the posts about a kind whose causes keep changing. */
+    private static final int TRACKED_PER_KIND = 100;
+
     private final String node;
     private final long lastingNanos;
     private final Map<List<String>, Tracked> tracked = new LinkedHashMap<>();
@@ -32,6 +35,9 @@ public final class ProblemChanges {
     public List<Change> update(ProblemMonitor.View view, long now) {
         List<Change> changes = new ArrayList<>();
         for (Problem problem : view.problems()) {
+            if (!tracked.containsKey(problem.identity()) && trackedOfKind(problem) >= TRACKED_PER_KIND) {
+                continue;
+            }
             Tracked known = tracked.getOrDefault(problem.identity(), new Tracked(problem, now, now, false));
             boolean due =
                     !known.posted() && now - known.firstSeen() >= lastingNanos && isPoster(problem, view.posters());
@@ -53,15 +59,30 @@ public final class ProblemChanges {
         return changes;
     }
 
+    private long trackedOfKind(Problem problem) {
+        return tracked.values().stream()
+                .filter(known -> known.problem().kind().equals(problem.kind()))
+                .count();
+    }
+
+    /** Makes the problems of a view due again, because the receiver may have missed them. */
+    public void repost(ProblemMonitor.View view) {
+        view.problems()
+                .forEach(problem -> tracked.computeIfPresent(
+                        problem.identity(),
+                        (same, known) -> new Tracked(known.problem(), known.firstSeen(), known.lastSeen(), false)));
+    }
+
     /** A node posts its own problems. The first of the nodes with a webhook posts all others. */
     private boolean isPoster(Problem problem, Set<String> posters) {
         return node.equals(posters.contains(problem.node()) ? problem.node() : Collections.min(posters));
     }
 
-    /** The problems of a node leave the list while it is absent, which does not solve them. */
+    /** The problems of a node leave the list while it is absent, and a cause leaves a sample. Neither solves them. */
     private static boolean isVisible(Problem problem, ProblemMonitor.View view) {
         return view.problems().stream()
-                .noneMatch(other ->
-                        other.is(ProblemKind.NODE_ABSENT) && other.node().equals(problem.node()));
+                .noneMatch(other -> (other.is(ProblemKind.NODE_ABSENT)
+                                && other.node().equals(problem.node()))
+                        || (other.kind().equals(problem.kind()) && other.cause().equals(Problem.OTHER_CAUSES)));
     }
 }

@@ -11,6 +11,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.json.Json;
 import io.muster.service.internal.masking.Redaction;
+import io.muster.service.internal.problems.StuckThreads;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,18 +40,7 @@ public final class Probes {
             // With a full disk the threads have ended on purpose, and a restart fails until there is space.
             return status.failure().startsWith(DISK_FULL) ? null : status.failure();
         }
-        long limit = config.health().stuckAfter().toMillis();
-        if (status.loopAgeMillis() > limit) {
-            return stuck("loop", status.loopAgeMillis());
-        }
-        if (status.logAgeMillis() > limit) {
-            return stuck("log", status.logAgeMillis());
-        }
-        return status.applierAgeMillis() > limit ? stuck("applier", status.applierAgeMillis()) : null;
-    }
-
-    private static String stuck(String thread, long age) {
-        return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
+        return StuckThreads.in(status, config);
     }
 
     /** Returns whether a node in this phase has replayed its log. */

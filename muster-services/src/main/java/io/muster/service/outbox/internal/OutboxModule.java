@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,10 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
     private final Stalls stalls;
     private volatile @Nullable Running running;
     private volatile OutboxTable.Survey survey = OutboxTable.Survey.EMPTY;
-    private volatile List<Problem> problems = List.of();
+
+    /** Null until this node has read the table, so that a node without the database hides nothing. */
+    private volatile @Nullable List<Problem> problems;
+
     private boolean registered;
     private long nextSurvey;
 
@@ -164,7 +168,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
     /** Reports the latest survey, because the database may not answer. */
     @Override
     public void findProblems(Findings findings) {
-        findings.add("outbox", () -> problems);
+        findings.addIfHeld("outbox", () -> Optional.ofNullable(problems));
     }
 
     /** Every node looks at the table, because there is no singleton while the cluster has no quorum. */

@@ -16,6 +16,7 @@ class CausesTest {
                 "the code threw a.B: ann; caused by a.C: bob; caused by java.net.ConnectException:"
                         + " eve|the code threw a.B, caused by java.net.ConnectException",
                 "java.lang.IllegalStateException: x; caused by ann@example.com|java.lang.IllegalStateException",
+                "no account for ann@example.com in /srv/ann.csv|no account for # in #",
                 "order o-17 exceeds 900 cents|order # exceeds # cents",
                 "MUSTER-0880 there is no execution order/ann of 'order'|MUSTER-0880 there is no execution order/# of #",
                 "\"\"|no reason was given"

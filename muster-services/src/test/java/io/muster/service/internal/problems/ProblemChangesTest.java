@@ -51,4 +51,21 @@ class ProblemChangesTest {
         assertEquals(List.of(), at(30, ABSENT));
         assertEquals(List.of("-node-unready"), at(31));
     }
+
+    @Test
+    void aCauseThatLeavesTheSampleIsNotSolved() {
+        at(0, FAILED);
+        at(10, FAILED);
+        assertEquals(List.of(), at(30, ProblemKind.FAILED_WORK.inCluster("order", Problem.OTHER_CAUSES, 500, "")));
+        assertEquals(List.of("-failed-work"), at(31));
+    }
+
+    @Test
+    void aLastingProblemIsPostedAgainAfterALoss() {
+        at(0, FAILED);
+        at(10, FAILED);
+        changes.repost(new ProblemMonitor.View(List.of(FAILED), posters));
+        assertEquals(List.of("+failed-work"), at(11, FAILED));
+        assertEquals(List.of(), at(12, FAILED));
+    }
 }
