@@ -61,6 +61,12 @@ public final class SnapshotScheduler {
      */
     private static final int OTHERS = 4;
 
+    /** The growth of the log after which a group with a cheap snapshot takes one, whatever the other groups hold. */
+    private static final long CHEAP_LOG_BYTES = 128L << 20;
+
+    private static final long CHEAP_STATE_BYTES = 1L << 20;
+    private static final int CHEAP_GROUPS_MAX = 64;
+
     /**
      * The entries, bytes and time that have accumulated since a group's last snapshot. They determine when its next
      * snapshot is due.
@@ -246,12 +252,13 @@ public final class SnapshotScheduler {
         int freeSlots = freeSlots();
         long written = logged.getAsLong();
         // Larger states are saved less often, so that snapshots do not write more than the log.
-        long others = Math.max(OTHERS * config.bytes(), config.logRatio() * sizes);
+        long ofOthers = Math.max(OTHERS * config.bytes(), config.logRatio() * sizes);
         long held = 0;
         for (var each : groups.entrySet()) {
             Due due = each.getValue();
             held += due.progress.size;
             boolean large = large(due);
+            long others = isCheap(due) ? Math.min(ofOthers, CHEAP_LOG_BYTES) : ofOthers;
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
             if (due.reserved || due.isBusy(now)) {
@@ -273,6 +280,13 @@ public final class SnapshotScheduler {
         }
         sizes = held;
         return waits;
+    }
+
+    /** Thousands of small snapshots are not cheap, and a witness can help its peers only with its log. */
+    private boolean isCheap(Due due) {
+        return due.progress.size + due.bytes < CHEAP_STATE_BYTES
+                && groups.size() <= CHEAP_GROUPS_MAX
+                && !due.state.none();
     }
 
     boolean hasUnsent() {

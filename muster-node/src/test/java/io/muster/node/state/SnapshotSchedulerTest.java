@@ -150,4 +150,24 @@ class SnapshotSchedulerTest {
         scheduler.applied(new ApplyTask.Entries(1, shard, Collections.nCopies(count, entry), new Waiter[count]), now);
         assertEquals(1, tasks().size());
     }
+
+    @Test
+    void aSmallIdleGroupDoesNotWaitAsLongAsALargeOne() {
+        write(1_000);
+        SnapshotProgress large = ((SnapshotTask.Finish) tasks().getFirst()).progress;
+        large.size = 400 * BYTES;
+        large.end();
+        write(1);
+        GroupStateMachine small = new GroupStateMachine("small", new Journal());
+        List<Entry> entry = List.of(new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY));
+        small.apply(entry, () -> {});
+        scheduler.applied(new ApplyTask.Entries(2, small, entry, new Waiter[1]), now);
+        scheduler.takeDueSnapshots(0);
+        logged += 128 * BYTES - 1;
+        scheduler.takeDueSnapshots(0);
+        assertEquals(List.of(), tasks());
+        logged++;
+        scheduler.takeDueSnapshots(0);
+        assertEquals(1, tasks().size());
+    }
 }
