@@ -4,13 +4,16 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Member;
 import io.muster.NotReadyException;
+import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Raises a service group to the level of its upgrade command, once all members support it. A higher level is reached
@@ -31,6 +34,9 @@ final class GroupUpgrader<C> {
     private final MemberLevels levels;
     private final Driver driver;
     private final long warnAt;
+    private final ServiceQuery<Boolean, Integer> levelQuery;
+    private final AtomicInteger reported = new AtomicInteger(1);
+    private volatile long askAgainAt;
     private volatile boolean tried;
     private volatile boolean warned;
 
@@ -41,10 +47,15 @@ final class GroupUpgrader<C> {
         this.levels = new MemberLevels(group.node(), state.kind(), state.newestLevel());
         this.driver = new Driver(group.host(), group.group().name() + "-upgrade");
         this.warnAt = Waits.deadline(group.host(), WARN_AFTER);
+        this.levelQuery = group.query("level", Boolean.class, Integer.class, none -> state.appliedLevel());
+        this.askAgainAt = group.host().nanoTime();
     }
 
     /** Starts the attempts of the leader, and returns the action that stops them. */
     Runnable start() {
+        if (group.onClient()) {
+            return () -> {};
+        }
         driver.start(() -> {
             if (reached()) {
                 // Asking now lets the first command of a higher level pass later, while a member of another release is
@@ -67,17 +78,56 @@ final class GroupUpgrader<C> {
             return;
         }
         // The replica knows the level and the members only when it has caught up.
-        if (!group.group().read(Consistency.LINEARIZABLE, options.timeout(), this::reached)) {
-            attempt(WriteOptions.of(options.timeout()));
+        if (currentLevel(options.timeout()) < state.levelOf(upgrade)) {
+            if (group.onClient()) {
+                awaitLeadersAttempt(options.timeout());
+            } else {
+                attempt(WriteOptions.of(options.timeout()));
+            }
         }
         tried = true;
+    }
+
+    /** A client leaves the upgrade to the leader, which makes an attempt every second. */
+    private void awaitLeadersAttempt(Duration timeout) {
+        long deadline = Waits.deadline(group.host(), Waits.min(timeout, Driver.IDLE.multipliedBy(2)));
+        while (!reached() && Waits.left(group.host(), deadline).isPositive()) {
+            Waits.doneUninterruptibly(group.host(), new CompletableFuture<>(), MemberLevels.WAIT);
+            currentLevel(timeout);
+        }
+    }
+
+    private int currentLevel(Duration timeout) {
+        return group.onClient()
+                ? ask(Consistency.LINEARIZABLE, timeout)
+                : group.group().read(Consistency.LINEARIZABLE, timeout, state::appliedLevel);
+    }
+
+    private int ask(Consistency level, Duration timeout) {
+        return reported.accumulateAndGet(Objects.requireNonNull(levelQuery.read(level, true, timeout)), Math::max);
+    }
+
+    /** Returns the level that the leader has reported to this client. One below the upgrade's is asked for again. */
+    int reportedLevel() {
+        if (!reached() && !Waits.left(group.host(), askAgainAt).isPositive()) {
+            try {
+                ask(Consistency.LOCAL, Duration.ZERO);
+            } catch (ReadTimeoutException e) {
+                Driver.LOG.log(Level.DEBUG, e::getMessage);
+            }
+            askAgainAt = Waits.deadline(group.host(), MemberLevels.WAIT);
+        }
+        return reported.get();
+    }
+
+    private int knownLevel() {
+        return Math.max(state.appliedLevel(), reported.get());
     }
 
     /** Throws if a command would raise the group to a level that a member may not support. */
     void checkSupported(C command, WriteOptions options) {
         int needed = state.levelOf(command);
-        if (needed <= Math.max(state.appliedLevel(), state.levelOf(upgrade))
-                || needed <= group.group().read(Consistency.LINEARIZABLE, options.timeout(), state::appliedLevel)) {
+        if (needed <= Math.max(knownLevel(), state.levelOf(upgrade)) || needed <= currentLevel(options.timeout())) {
             return;
         }
         Optional<String> member = levels.unsupported(members(), needed);
@@ -100,7 +150,7 @@ final class GroupUpgrader<C> {
     }
 
     private boolean reached() {
-        return state.appliedLevel() >= state.levelOf(upgrade);
+        return knownLevel() >= state.levelOf(upgrade);
     }
 
     private void attempt(WriteOptions options) {

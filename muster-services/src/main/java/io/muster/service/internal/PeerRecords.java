@@ -36,6 +36,8 @@ record PeerRecords(List<PeerRecord> known, int services, boolean ofMajority) {
                 .collect(Collectors.toMap(id -> id, id -> ask(node, id, absent)));
         MemberLevels.await(node, answers.values(), Driver.IDLE);
         List<PeerRecord> known = new ArrayList<>();
+        // A client compares with a member instead, which its caller has asked for the level.
+        boolean outsider = members.stream().noneMatch(member -> member.id().equals(node.id()));
         int services = 0;
         int surplus = 0;
         for (Member member : members) {
@@ -47,7 +49,10 @@ record PeerRecords(List<PeerRecord> known, int services, boolean ofMajority) {
             if (record != null && record.directoryId() != 0) {
                 known.add(record);
             }
-            if (record != null && member.id().equals(node.id())) {
+            if (record != null
+                    && (outsider
+                            ? member.role() != Member.Role.WITNESS
+                            : member.id().equals(node.id()))) {
                 services = record.ownServices();
             }
         }

@@ -4,12 +4,14 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class ServiceGroup<C, R> {
     private final ServiceState<C, R> state;
     private final WriteOptions defaults;
     private volatile @Nullable GroupUpgrader<C> upgrader;
+    private @Nullable GroupQueries<ServiceGroup<?, ?>> queries;
 
     /** Binds the handler of a group to the node that runs it. */
     public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state) {
@@ -45,9 +48,57 @@ public final class ServiceGroup<C, R> {
         return made.start();
     }
 
-    /** Returns the command level that this replica has reached. A replica that is behind may report too low a level. */
+    /**
+     * Returns the command level that this replica has reached. A replica that is behind may report too low a level. A
+     * client may ask the leader, and reports too low a level if that does not answer.
+     */
     public int level() {
-        return state.appliedLevel();
+        GroupUpgrader<C> known = upgrader;
+        return known != null && onClient() ? known.reportedLevel() : state.appliedLevel();
+    }
+
+    /** Returns whether this node has no replica, so that only a {@link ServiceQuery} can read the group. */
+    public boolean onClient() {
+        return !group.isLocal();
+    }
+
+    /**
+     * Declares a query, and answers it for clients. Call this method at the start, on every node.
+     *
+     * @param query a short query that does not throw or return mutable state; null is a valid result
+     */
+    public <A, T> ServiceQuery<A, T> query(
+            String name, Class<A> argument, Class<T> result, Function<A, @Nullable T> query) {
+        return serve(GroupQuery.of(name, argument, result, (same, value) -> query.apply(value)));
+    }
+
+    /** Like the other {@code query}, with the changes after which it is repeated for a waiting caller. */
+    public <A, T> ServiceQuery<A, T> query(
+            String name,
+            Class<A> argument,
+            Class<T> result,
+            Function<A, @Nullable T> query,
+            Function<A, ServiceQuery.Changes> changes) {
+        GroupQuery<ServiceGroup<?, ?>, A, T> named =
+                GroupQuery.of(name, argument, result, (same, value) -> query.apply(value));
+        return serve(named.wokenBy(changes::apply));
+    }
+
+    private synchronized <A, T> ServiceQuery<A, T> serve(GroupQuery<ServiceGroup<?, ?>, A, T> query) {
+        if (queries == null) {
+            queries = new GroupQueries<>(
+                    node, "muster.query." + group.name(), Requests.OPEN_MAX / 8, new ServiceReplica(this));
+            queries.start();
+        }
+        queries.serve(query);
+        return new ServiceQuery<>(queries, query, this);
+    }
+
+    /** Releases the large results that clients have abandoned. */
+    synchronized void forgetOldResults() {
+        if (queries != null) {
+            queries.forgetOld();
+        }
     }
 
     /** Returns whether a command is within {@code muster.limits.command-size}. */

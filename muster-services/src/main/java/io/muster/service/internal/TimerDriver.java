@@ -62,11 +62,14 @@ public final class TimerDriver {
     /** Starts the driver of a group, given the command whose apply takes the due timers. */
     public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick) {
         TimerDriver started = new TimerDriver(group, () -> group.call(tick));
-        started.driver.start(started::step);
+        if (!group.onClient()) {
+            started.driver.start(started::step);
+        }
         return started;
     }
 
     private Duration step() {
+        group.forgetOldResults();
         Instant due = group.nextTimer().orElse(null);
         if (due == null) {
             resetGauges();

@@ -1,0 +1,64 @@
+package io.muster.service.internal;
+
+import io.muster.Consistency;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link GroupQuery} on the group of one service. A member runs it on its replica, and a client on the leader. This
+ * class is thread-safe.
+ *
+ * @param <A> the type of the argument
+ * @param <T> the type of the result
+ */
+public final class ServiceQuery<A, T> {
+    private final GroupQueries<ServiceGroup<?, ?>> queries;
+    private final GroupQuery<ServiceGroup<?, ?>, A, T> query;
+    private final ServiceGroup<?, ?> group;
+    private final GroupQueries.Address address;
+
+    /** The changes that a waiting caller depends on. */
+    public interface Changes {
+        /** Starts to signal the changes on this node's replica, and returns the action that ends it. */
+        Runnable signal(Wakeup wakeup);
+    }
+
+    ServiceQuery(
+            GroupQueries<ServiceGroup<?, ?>> queries,
+            GroupQuery<ServiceGroup<?, ?>, A, T> query,
+            ServiceGroup<?, ?> group) {
+        this.queries = queries;
+        this.query = query;
+        this.group = group;
+        this.address = new GroupQueries.Address(group.group().name(), 0);
+    }
+
+    /** Runs a linearizable query that always has a result. */
+    public T get(A argument) {
+        return get(Consistency.LINEARIZABLE, argument);
+    }
+
+    /** Runs a query that always has a result. */
+    public T get(Consistency level, A argument) {
+        return Objects.requireNonNull(read(level, argument));
+    }
+
+    /** Runs the query within {@code muster.read.timeout}. On a client, {@code LOCAL} reads the leader's replica. */
+    public @Nullable T read(Consistency level, A argument) {
+        return read(level, argument, group.node().config().calls().readTimeout());
+    }
+
+    /** Like {@link #read(Consistency, Object)}, with the time for which a client asks the leader. */
+    public @Nullable T read(Consistency level, A argument, Duration limit) {
+        WorkflowThread.forbid("a service");
+        return queries.read(address, level, query, argument, limit);
+    }
+
+    /** Waits until the query has a result at the level {@code LOCAL}, and returns empty at the limit. */
+    public Optional<T> await(A argument, Duration limit) throws InterruptedException {
+        WorkflowThread.forbid("a service");
+        return Blocking.during(() -> queries.await(address, query, argument, limit));
+    }
+}
