@@ -80,6 +80,11 @@ public record MusterConfig(
         return key.valueIn(this);
     }
 
+    /** {@return whether this node is a client: it calls the members, and has no storage, replica or vote} */
+    public boolean client() {
+        return "client".equals(beans.get("muster.role"));
+    }
+
     /**
      * Parses a duration in the syntax of configuration values, which annotations share.
      *

@@ -106,11 +106,17 @@ public final class ClusterKeys {
             .describe("`true`: join the cluster of `muster.peers` and never form one. `auto`: form the configured"
                     + " cluster, but join if nodes found by bare addresses or discovery already have one.");
 
-    public static final ConfigKey<String> ROLE = KEYS.choice("muster.role", "voter", "learner", "witness")
-            .component(config -> role(config.membership()))
+    public static final ConfigKey<String> ROLE = KEYS.choice("muster.role", "voter", "learner", "witness", "client")
+            .component(config -> config.client() ? "client" : role(config.membership()))
             .byDefault("voter")
             .describe("Role of a joining node. A `voter` is promoted once it has caught up; a `learner` is not. A"
-                    + " `witness` votes and stores the log, but no state.");
+                    + " `witness` votes and stores the log, but no state. A `client` is no member: it calls the members,"
+                    + " and needs no data directory or id.");
+
+    public static final ConfigKey<Integer> CLIENTS_MAX = KEYS.integer("muster.clients.max", 0, 65_536)
+            .byDefault("1000")
+            .describe("Maximum clients connected to this member; 0 refuses all. They do not count towards"
+                    + " `muster.limits.connections`.");
 
     public static final ConfigKey<Boolean> AUTOPILOT_READMIT = KEYS.flag("muster.autopilot.readmit")
             .component(config -> config.membership().autopilot().readmit())

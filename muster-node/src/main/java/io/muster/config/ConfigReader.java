@@ -53,8 +53,7 @@ public final class ConfigReader {
                 preset,
                 node(preset, peers, storage.dataDirectory()),
                 peers,
-                new MusterConfig.Membership(
-                        joins(), !values.choice(ClusterKeys.ROLE).equals("learner"), witness(), autopilot()),
+                new MusterConfig.Membership(joins(), !hasRole("learner") && !hasRole("client"), witness(), autopilot()),
                 leadership(),
                 timing,
                 new MusterConfig.Replication(
@@ -128,7 +127,9 @@ public final class ConfigReader {
                     "'" + ConfigText.shown(host)
                             + "' is not a host: use a name or an address, without port or brackets");
         }
-        String id = nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
+        String id = hasRole("client")
+                ? ClientIds.read(values)
+                : nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
         int port = port(peers, id);
         return new MusterConfig.Node(
                 id, host, port, advertise(peers, id, host, port), paths.clusterName(directory), labels());
@@ -277,7 +278,11 @@ public final class ConfigReader {
     }
 
     private boolean witness() {
-        return values.choice(ClusterKeys.ROLE).equals("witness");
+        return hasRole("witness");
+    }
+
+    private boolean hasRole(String role) {
+        return values.choice(ClusterKeys.ROLE).equals(role);
     }
 
     private MusterConfig.Leadership leadership() {
@@ -292,7 +297,7 @@ public final class ConfigReader {
 
     private MusterConfig.Storage storage() {
         return new MusterConfig.Storage(
-                paths.dataDirectory(),
+                hasRole("client") ? null : paths.dataDirectory(),
                 MusterConfig.Fsync.valueOf(values.choice(StorageKeys.LOG_FSYNC).toUpperCase(Locale.ROOT)),
                 values.size(StorageKeys.LOG_SEGMENT_SIZE),
                 (int) values.percent(StorageKeys.DISK_LOW_WATERMARK),
@@ -357,6 +362,9 @@ public final class ConfigReader {
                     beans.put(key.name(), value);
                 }
             }
+        }
+        if (hasRole("client")) {
+            beans.put(ClusterKeys.ROLE.name(), "client");
         }
         // Setting this key to its default has a meaning, which its component cannot show.
         if (values.explicit(RuntimeKeys.IDEMPOTENCY_MAX) != null

@@ -58,6 +58,10 @@ final class ConfigRules {
         SecurityRules.check(values);
         KeyCatalog.checkModules(values);
         checkJsonTypes();
+        if (config.client()) {
+            checkClient(config);
+            return;
+        }
         checkLeadership(config);
         checkPeersTogether(config);
         checkEmpty(config);
@@ -107,6 +111,16 @@ final class ConfigRules {
             } else {
                 values.warning(1510, key.name(), text);
             }
+        }
+    }
+
+    private void checkClient(MusterConfig config) {
+        checkNameCache();
+        if (config.peers().list().isEmpty() && !config.peers().discovered()) {
+            values.error(
+                    1509,
+                    ClusterKeys.ROLE,
+                    "a client needs members to call: list them in muster.peers, or set muster.discovery.dns or .file");
         }
     }
 
