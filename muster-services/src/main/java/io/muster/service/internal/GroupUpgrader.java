@@ -4,7 +4,6 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Member;
 import io.muster.NotReadyException;
-import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import java.lang.System.Logger.Level;
@@ -97,24 +96,21 @@ final class GroupUpgrader<C> {
         }
     }
 
-    private int currentLevel(Duration timeout) {
+    int currentLevel(Duration timeout) {
         return group.onClient()
-                ? ask(Consistency.LINEARIZABLE, timeout)
+                ? ask(timeout)
                 : group.group().read(Consistency.LINEARIZABLE, timeout, state::appliedLevel);
     }
 
-    private int ask(Consistency level, Duration timeout) {
-        return reported.accumulateAndGet(Objects.requireNonNull(levelQuery.read(level, true, timeout)), Math::max);
+    private int ask(Duration timeout) {
+        Integer level = levelQuery.read(Consistency.LINEARIZABLE, true, timeout);
+        return reported.accumulateAndGet(Objects.requireNonNull(level), Math::max);
     }
 
     /** Returns the level that the leader has reported to this client. One below the upgrade's is asked for again. */
     int reportedLevel() {
         if (!reached() && !Waits.left(group.host(), askAgainAt).isPositive()) {
-            try {
-                ask(Consistency.LOCAL, Duration.ZERO);
-            } catch (ReadTimeoutException e) {
-                Driver.LOG.log(Level.DEBUG, e::getMessage);
-            }
+            levelQuery.peek(true).ifPresent(level -> reported.accumulateAndGet(level, Math::max));
             askAgainAt = Waits.deadline(group.host(), MemberLevels.WAIT);
         }
         return reported.get();

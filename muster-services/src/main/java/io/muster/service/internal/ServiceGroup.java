@@ -26,6 +26,7 @@ public final class ServiceGroup<C, R> {
     private final Group group;
     private final ServiceState<C, R> state;
     private final WriteOptions defaults;
+    private final boolean client;
     private volatile @Nullable GroupUpgrader<C> upgrader;
     private @Nullable GroupQueries<ServiceGroup<?, ?>> queries;
 
@@ -34,6 +35,7 @@ public final class ServiceGroup<C, R> {
         this.node = node;
         this.group = node.group(name);
         this.state = state;
+        this.client = node.config().client();
         this.defaults = WriteOptions.of(node.config().calls().writeTimeout());
     }
 
@@ -57,9 +59,17 @@ public final class ServiceGroup<C, R> {
         return known != null && onClient() ? known.reportedLevel() : state.appliedLevel();
     }
 
+    /** Returns the command level that the group has reached, by a linearizable read. */
+    public int currentLevel() {
+        GroupUpgrader<C> known = upgrader;
+        return known != null && client
+                ? known.currentLevel(node.config().calls().readTimeout())
+                : read(this::level);
+    }
+
     /** Returns whether this node has no replica, so that only a {@link ServiceQuery} can read the group. */
     public boolean onClient() {
-        return !group.isLocal();
+        return client;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.Consistency;
+import io.muster.ReadTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +54,21 @@ public final class ServiceQuery<A, T> {
     /** Like {@link #read(Consistency, Object)}, with the time for which a client asks the leader. */
     public @Nullable T read(Consistency level, A argument, Duration limit) {
         WorkflowThread.forbid("a service");
-        return queries.read(address, level, query, argument, limit);
+        return group.onClient()
+                ? queries.read(address, level, query, argument, limit)
+                : group.<@Nullable T>read(level, () -> query.query().apply(group, argument));
+    }
+
+    /** Runs the query at the level {@code LOCAL}. A client asks once, and returns empty if it gets no answer. */
+    public Optional<T> peek(A argument) {
+        try {
+            return Optional.ofNullable(read(Consistency.LOCAL, argument, Duration.ZERO));
+        } catch (ReadTimeoutException e) {
+            if (!group.onClient()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Waits until the query has a result at the level {@code LOCAL}, and returns empty at the limit. */

@@ -1,5 +1,6 @@
 package io.muster.service.collection.internal;
 
+import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
@@ -56,7 +57,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
 
     @Override
     public int waiting() {
-        return access.readLive(null, expired -> BarrierRows.waitingParties(access.table(), name(), expired));
+        return access.count(new DataQuery.Parties());
     }
 
     @Override
@@ -78,7 +79,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
 
         @Override
         public Optional<Long> attempt(boolean fresh) {
-            long round = access.group().local(() -> BarrierRows.round(access.table(), name(), arrive.call()));
+            long round = access.unchecked(Consistency.LOCAL, condition()).number();
             if (round == 0
                     && (!arrived || !Waits.left(access.group().host(), renewAt).isPositive())) {
                 round = send();
@@ -109,6 +110,11 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
         @Override
         public boolean affectedBy(DataTable.Changed change) {
             return change.key().equals(arrive.call());
+        }
+
+        @Override
+        public DataQuery condition() {
+            return new DataQuery.Round(arrive.call());
         }
 
         /** Removes the entry, and returns its round if it has passed. */

@@ -4,6 +4,7 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,10 +18,31 @@ import java.util.function.Supplier;
 record ClaimGuard(
         ServiceGroup<DataCommand, DataReply> group,
         Restrictions restrictions,
-        Supplier<Map<String, List<String>>> ownClaims) {
+        Supplier<Map<String, List<String>>> ownClaims,
+        ServiceQuery<String, Restrictions.Rule> rules) {
     private static final int ATTEMPTS_MAX = Restrictions.CLAIMS_MAX + 2;
 
-    /** Throws if this replica requires a claim that this node lacks. */
+    ClaimGuard(
+            ServiceGroup<DataCommand, DataReply> group,
+            Restrictions restrictions,
+            Supplier<Map<String, List<String>>> ownClaims) {
+        this(
+                group,
+                restrictions,
+                ownClaims,
+                group.query(
+                        "claims",
+                        String.class,
+                        Restrictions.Rule.class,
+                        name -> new Restrictions.Rule(restrictions.of(name))));
+    }
+
+    /** Lets a client learn the claims of a name, if the leader answers. */
+    void refresh(String name) {
+        rules.peek(name).ifPresent(rule -> restrictions.remember(name, rule.claims()));
+    }
+
+    /** Throws if this replica requires a claim that this node lacks. A client uses those that it learnt last. */
     void check(String name) {
         require(name, restrictions.of(name));
     }
@@ -29,7 +51,8 @@ record ClaimGuard(
         return ownClaims.get().getOrDefault(claim.name(), List.of()).contains(claim.value());
     }
 
-    private void require(String name, List<Restrictions.Claim> claims) {
+    /** Throws unless this node has all of the claims. */
+    void require(String name, List<Restrictions.Claim> claims) {
         for (Restrictions.Claim claim : claims) {
             if (!has(claim)) {
                 throw new ServiceException(
@@ -43,7 +66,11 @@ record ClaimGuard(
     }
 
     List<Restrictions.Claim> current(String name) {
-        return group.read(() -> restrictions.of(name));
+        List<Restrictions.Claim> claims = rules.get(name).claims();
+        if (group.onClient()) {
+            restrictions.remember(name, claims);
+        }
+        return claims;
     }
 
     void restrict(String name, Restrictions.Claim claim) {

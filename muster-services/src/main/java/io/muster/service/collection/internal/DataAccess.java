@@ -1,33 +1,28 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
-import io.muster.MusterException;
-import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.NavigableSet;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes one collection through this node.
  *
  * @param group the group of all collections
- * @param table this node's replica, for queries
+ * @param table this node's replica, which is empty on a client
+ * @param reads the queries
  * @param waiters the waiting calls of this node
  * @param guard the check of restrictions
- * @param maxBytes the bound of all collections together
+ * @param space the bound of all collections together
  * @param name the name of the collection
  * @param type its kind and the names of its types
  * @param level the consistency of reads
@@ -37,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 record DataAccess(
         ServiceGroup<DataCommand, DataReply> group,
         DataTable table,
+        DataReads reads,
         Waiters waiters,
         ClaimGuard guard,
-        long maxBytes,
+        DataSpace space,
         String name,
         String type,
         Consistency level,
@@ -53,14 +49,14 @@ record DataAccess(
     private static final Duration TTL_MAX = Duration.ofDays(36_525);
 
     DataAccess readOnly() {
-        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, level, false, maxSize);
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, level, false, maxSize);
     }
 
     DataAccess bounded(int size) {
         if (size < 1) {
             throw new IllegalArgumentException("a size bound of " + size + " for '" + name + "': use 1 or more");
         }
-        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, level, writable, size);
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, level, writable, size);
     }
 
     DataAccess at(Consistency other) {
@@ -68,74 +64,61 @@ record DataAccess(
             throw new IllegalArgumentException(
                     "a collection cannot be read at level " + other + ": use LINEARIZABLE, LEASE or LOCAL");
         }
-        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, other, writable, maxSize);
-    }
-
-    /** Runs a query on a collection whose entries have no time to live. */
-    <T extends @Nullable Object> T read(Supplier<T> query) {
-        return readLive(null, expired -> query.get());
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, other, writable, maxSize);
     }
 
     /**
-     * Runs a query, which gets the expired keys that it must treat as absent.
+     * Runs a query.
      *
      * <p>The clocks of the nodes differ, so only the log can decide for all of them that an entry has expired. A read
-     * that meets a deadline therefore lets the log decide first. It relies on this node's clock if it cannot.
-     *
-     * @param key the only key that the query looks at, or null
+     * that meets a deadline therefore lets the log decide first. It relies on the replica's clock if it cannot.
      */
-    <T extends @Nullable Object> T readLive(@Nullable Bytes key, Function<Set<Bytes>, T> query) {
-        if (level == Consistency.LOCAL) {
-            return group.read(level, () -> checked(expired(key), query));
-        }
-        Answer<T> answer = group.<@Nullable Answer<T>>read(
-                level, () -> expired(key).isEmpty() ? new Answer<T>(checked(Set.of(), query)) : null);
-        if (answer != null) {
-            return answer.value();
-        }
-        boolean swept = sweep();
-        return group.read(level, () -> checked(swept && group.level() >= 2 ? Set.of() : expired(key), query));
+    DataQuery.Found read(DataQuery query) {
+        DataQuery.Found found =
+                read(query, level == Consistency.LOCAL ? DataReads.Expiry.BY_CLOCK : DataReads.Expiry.REFUSE);
+        return found != null
+                ? found
+                : Objects.requireNonNull(
+                        read(query, space.sweep() ? DataReads.Expiry.BY_LOG : DataReads.Expiry.BY_CLOCK));
     }
 
-    private record Answer<T extends @Nullable Object>(T value) {}
-
-    private Set<Bytes> expired(@Nullable Bytes key) {
-        // A collection of another type is in the way until all its entries have expired.
-        Bytes only = table.otherType(name, type) == null ? key : null;
-        return table.expired(name, only, group.host().clock().instant());
+    /** Runs a query without regard to deadlines, restrictions and the stored type. */
+    DataQuery.Found unchecked(Consistency other, DataQuery query) {
+        return Objects.requireNonNull(
+                reads.read(other, new DataReads.Read(name, type, query, DataReads.Expiry.UNCHECKED))
+                        .found());
     }
 
-    private <T extends @Nullable Object> T checked(Set<Bytes> expired, Function<Set<Bytes>, T> query) {
-        guard.check(name);
-        String other = table.otherType(name, type);
-        if (other != null && expired.size() < table.keys(name).size()) {
-            throw wrongType(other);
+    private DataQuery.@Nullable Found read(DataQuery query, DataReads.Expiry expiry) {
+        DataReads.Answer answer = reads.read(level, new DataReads.Read(name, type, query, expiry));
+        guard.require(name, answer.claims());
+        if (answer.otherType() != null) {
+            throw wrongType(answer.otherType());
         }
-        return query.apply(expired);
+        return answer.found();
     }
 
-    /** Has the log remove the expired entries, and returns whether it answered. */
-    private boolean sweep() {
-        try {
-            group.call(new DataCommand.Tick());
-            return true;
-        } catch (MusterException e) {
-            Driver.LOG.log(Level.DEBUG, () -> "expired entries were not removed: " + e.getMessage());
-            return false;
-        }
+    /** Runs a query that counts. */
+    int count(DataQuery query) {
+        return Math.toIntExact(read(query).number());
     }
 
     int size() {
-        return readLive(null, expired -> table.keys(name).size() - expired.size());
+        return count(new DataQuery.Size());
     }
 
     long version() {
-        return read(() -> table.version(name));
+        return read(new DataQuery.Version()).number();
     }
 
     CompletableFuture<Long> reaches(long version, Duration timeout) {
         CompletableFuture<Long> reached = new CompletableFuture<>();
-        awaitVersion(version, 0, Waits.deadline(group.host(), timeout), reached);
+        long deadline = Waits.deadline(group.host(), timeout);
+        if (group.onClient()) {
+            group.host().start("muster-version", () -> reads.awaitVersion(name, version, deadline, reached));
+        } else {
+            awaitVersion(version, 0, deadline, reached);
+        }
         return reached;
     }
 
@@ -161,23 +144,16 @@ record DataAccess(
 
     @Nullable
     Bytes find(Bytes key) {
-        DataTable.Row row = this.<DataTable.@Nullable Row>readLive(
-                key, expired -> expired.contains(key) ? null : table.find(name, key));
-        return row == null ? null : row.value();
+        return read(new DataQuery.Find(key)).value();
     }
 
     /** Iterates over the entries, each converted by a function. */
     <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
-        return new Pages<DataReply.Item>(last -> readLive(null, expired -> {
-                    NavigableSet<Bytes> all = table.keys(name);
-                    return Pages.take(
-                            Pages.lazily(last == null ? all : all.tailSet(last.key(), false))
-                                    .filter(key -> !expired.contains(key))
-                                    .map(key -> new DataReply.Item(
-                                            key, table.require(name, key).value(), 0)),
-                            item -> item.key().size() + item.value().size());
-                }))
-                .decoded(decode, item -> update(item.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
+        return new Pages<DataQuery.Entry>(last -> read(new DataQuery.Page(last == null ? null : last.key()))
+                        .entries())
+                .decoded(
+                        entry -> decode.apply(entry.item()),
+                        entry -> update(entry.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 
     DataReply write(DataCommand.Typed command) {
@@ -234,22 +210,15 @@ record DataAccess(
     /** Refuses an entry that does not fit. A replacement counts only by its growth. */
     void admit(Bytes key, Bytes value) {
         long weight = (long) DataTable.ENTRY_OVERHEAD + key.size() + value.size();
-        if (table.bytes() + weight > maxBytes) {
-            admit(weight - group.read(() -> DataTable.weight(key, table.find(name, key))));
+        if (!space.fits(weight)) {
+            Bytes old =
+                    unchecked(Consistency.LINEARIZABLE, new DataQuery.Find(key)).value();
+            admit(old == null ? weight : (long) value.size() - old.size());
         }
     }
 
     void admit(long growth) {
-        if (growth <= 0 || table.bytes() + growth <= maxBytes) {
-            return;
-        }
-        if (group.local(() -> table.anyExpired(group.host().clock().instant())) && sweep()) {
-            // This replica may not have applied the removal yet.
-            group.read(table::bytes);
-        }
-        if (table.bytes() + growth > maxBytes) {
-            throw new OverloadedException("muster.collections.max-bytes (" + maxBytes + " bytes)", Driver.IDLE, null);
-        }
+        space.admit(growth);
     }
 
     /** Returns the value that a command replaced, removed or left unchanged, or null. */

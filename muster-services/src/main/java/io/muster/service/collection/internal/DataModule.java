@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,8 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     private record Running(
             ServiceGroup<DataCommand, DataReply> group,
-            long maxBytes,
+            DataSpace space,
+            DataReads reads,
             Runnable stopUpgrade,
             TimerDriver timers,
             Waiters waiters,
@@ -72,15 +74,27 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     public void start(MusterNode node) {
         ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
         long maxBytes = node.config().get(ServiceKeys.COLLECTIONS_MAX_BYTES);
-        node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
-        Waiters waiters = new Waiters(node, state.table());
+        if (!group.onClient()) {
+            node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
+        }
+        DataReads reads = new DataReads(group, state.table(), state.restrictions());
+        Waiters waiters = new Waiters(node, state.table(), group.onClient() ? reads : null);
+        Consumer<Object> onNotice = notice -> {
+            waiters.onNotice(notice);
+            reads.onNotice(notice);
+        };
+        Runnable onReset = () -> {
+            waiters.wakeAll();
+            reads.feed().reset();
+        };
         running = new Running(
                 group,
-                maxBytes,
+                new DataSpace(group, state.table(), maxBytes),
+                reads,
                 group.startUpgrade(new DataCommand.Upgrade()),
                 TimerDriver.start(group, new DataCommand.Tick()),
                 waiters,
-                node.host().system().withCallbacks(() -> group.subscribe(waiters::onNotice, waiters::wakeAll)),
+                node.host().system().withCallbacks(() -> group.subscribe(onNotice, onReset)),
                 new CollectionGauges(node.telemetry(), state.table()),
                 new ClaimGuard(group, state.restrictions(), () -> ownClaims.apply(node)));
     }
@@ -94,6 +108,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         running().stopUpgrade().run();
         running().timers().stop();
         running().waiters().stop();
+        running().reads().feed().stop();
         running().unsubscribe().run();
     }
 
@@ -102,15 +117,18 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 .apply(new DataAccess(
                         running().group(),
                         state.table(),
+                        running().reads(),
                         running().waiters(),
                         running().guard(),
-                        running().maxBytes(),
+                        running().space(),
                         Names.check("collection", name),
                         shape.type(),
                         Consistency.LINEARIZABLE,
                         true,
                         DataAccess.UNBOUNDED));
-        running().gauges().add(view);
+        if (!running().group().onClient()) {
+            running().gauges().add(view);
+        }
         return view;
     }
 

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -32,6 +33,8 @@ final class DataTable {
     /** An estimate of the heap that an entry needs beside its key and value. */
     static final int ENTRY_OVERHEAD = 256;
 
+    private static final int OPENINGS_MAX = 1000;
+
     private final Table<String, Header> headers;
     private final Table<EntryId, Row> rows;
     private final Timers<EntryId> expiry;
@@ -41,6 +44,9 @@ final class DataTable {
     private final Map<String, Content> contents = new ConcurrentHashMap<>();
     /** Local to this replica: the number of watchers of each name. Other changes need no notice. */
     private final Map<String, Integer> watched = new ConcurrentHashMap<>();
+
+    /** Local to this replica: the latches that have opened last, with the version of that change. */
+    private final LinkedHashMap<String, Long> openings = new LinkedHashMap<>();
 
     private final AtomicLong bytes = new AtomicLong();
 
@@ -169,6 +175,19 @@ final class DataTable {
 
     void watch(String name, int change) {
         watched.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
+    }
+
+    /** Notes that a latch has opened, for a client that reads it only after another waiter has deleted it. */
+    void noteOpening(String name, ApplyContext context) {
+        openings.putLast(name, versionOf(context.index()));
+        if (openings.size() > OPENINGS_MAX) {
+            openings.pollFirstEntry();
+        }
+    }
+
+    /** Returns the version at which this replica last saw a latch open, or 0. */
+    long lastOpening(String name) {
+        return openings.getOrDefault(name, 0L);
     }
 
     /** Returns the stored type of a collection if it is not the given one, and otherwise null. */

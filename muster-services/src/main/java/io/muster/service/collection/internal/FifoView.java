@@ -56,12 +56,11 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
         DataTable.Usage local = access.table().usage(name());
         boolean available = local.entries() > local.taken()
                 || access.at(fresh ? Consistency.LINEARIZABLE : Consistency.LOCAL)
-                        .read(this::head)
-                        .isPresent();
+                                .count(new DataQuery.Available())
+                        > 0;
         if (!available
                 || (values.outdated()
-                        && access.at(Consistency.LINEARIZABLE)
-                                .read(this::head)
+                        && head(access.at(Consistency.LINEARIZABLE))
                                 .filter(this::newer)
                                 .isPresent())) {
             return Optional.empty();
@@ -82,9 +81,8 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
         return values.awaitsNewerBuild("the first element of queue '" + name() + "'", element);
     }
 
-    private Optional<Bytes> head() {
-        return Optional.ofNullable(QueueRows.head(access.table(), name()))
-                .map(key -> access.table().require(name(), key).value());
+    private static Optional<Bytes> head(DataAccess through) {
+        return Optional.ofNullable(through.read(new DataQuery.Head()).value());
     }
 
     @Override
@@ -103,6 +101,11 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
             }
 
             @Override
+            public DataQuery condition() {
+                return new DataQuery.Available();
+            }
+
+            @Override
             public boolean competes() {
                 return true;
             }
@@ -114,12 +117,12 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
     @Override
     public Optional<E> peek() {
-        return access.read(this::head).map(values::decode);
+        return head(access).map(values::decode);
     }
 
     @Override
     public int taken() {
-        return access.read(() -> access.table().usage(name()).taken());
+        return access.count(new DataQuery.Taken());
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.muster.service.collection.internal;
 
+import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the key type
  * @param access the collection
  * @param element the codec of its keys
+ * @param part extracts such a key from an entry; null if it is the key of the entry
+ * @param trustedUntil on a client, the monotonic time until which the last check holds
  */
-record Keys<K>(DataAccess access, Element<K> element, UnaryOperator<Bytes> part) {
+record Keys<K>(
+        DataAccess access,
+        Element<K> element,
+        @Nullable Function<DataQuery.Entry, Bytes> part,
+        AtomicLong trustedUntil) {
     /** For a collection whose stored keys have no other part. */
     Keys(DataAccess access, Element<K> element) {
-        this(access, element, UnaryOperator.identity());
+        this(access, element, null);
+    }
+
+    Keys(DataAccess access, Element<K> element, @Nullable Function<DataQuery.Entry, Bytes> part) {
+        this(access, element, part, new AtomicLong(access.group().host().nanoTime()));
     }
 
     Keys<K> with(DataAccess other) {
-        return new Keys<>(other, element, part);
+        return new Keys<>(other, element, part, trustedUntil);
     }
 
     Bytes encode(K key) {
@@ -49,8 +62,8 @@ record Keys<K>(DataAccess access, Element<K> element, UnaryOperator<Bytes> part)
         if (!element.isRecord() || fitsThisReplica()) {
             return;
         }
-        List<Bytes> stored = access.readLive(null, expired -> expired.size() < all().size() ? ends() : List.of());
-        if (!stored.stream().allMatch(element::reproduces)) {
+        List<DataQuery.Entry> stored = access.read(ends()).entries();
+        if (!reproduces(stored)) {
             throw new ServiceException(
                     "MUSTER-0833",
                     ServiceException.Reason.CONFLICT,
@@ -58,25 +71,31 @@ record Keys<K>(DataAccess access, Element<K> element, UnaryOperator<Bytes> part)
                             + ", so this one would not find them: restore its components and their order, or iterate"
                             + " over the entries and put them into a collection with another name");
         }
+        if (!stored.isEmpty()) {
+            trustedUntil.set(Waits.deadline(access.group().host(), Driver.IDLE));
+        }
     }
 
     /** Saves a round trip in the usual case. An empty replica may be behind, so it proves nothing. */
     private boolean fitsThisReplica() {
+        if (access.group().onClient()) {
+            return Waits.left(access.group().host(), trustedUntil.get()).isPositive();
+        }
         try {
-            List<Bytes> stored = access.group().local(this::ends);
-            return !stored.isEmpty() && stored.stream().allMatch(element::reproduces);
+            List<DataQuery.Entry> stored =
+                    access.unchecked(Consistency.LOCAL, ends()).entries();
+            return !stored.isEmpty() && reproduces(stored);
         } catch (MusterException notReadable) {
             return false;
         }
     }
 
-    private NavigableSet<Bytes> all() {
-        return access.table().keys(access.name());
+    private boolean reproduces(List<DataQuery.Entry> stored) {
+        return stored.stream().allMatch(entry -> element.reproduces(part == null ? entry.key() : part.apply(entry)));
     }
 
     /** A key starts with the number and the names of its components, so another form sorts before or after this one. */
-    private List<Bytes> ends() {
-        NavigableSet<Bytes> all = all();
-        return all.isEmpty() ? List.of() : List.of(part.apply(all.first()), part.apply(all.last()));
+    private DataQuery ends() {
+        return new DataQuery.Ends(part != null);
     }
 }

@@ -51,7 +51,7 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
 
     @Override
     public OptionalInt count() {
-        return access.read(() -> LatchRows.count(access.table(), name()));
+        return LatchRows.decode(access.read(new DataQuery.Find(Bytes.EMPTY)).value());
     }
 
     @Override
@@ -76,10 +76,10 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
 
         @Override
         public Optional<Boolean> attempt(boolean fresh) {
-            count = (fresh ? access : access.at(Consistency.LOCAL)).read(() -> {
-                firstSeen = Math.min(firstSeen, access.table().version(name()));
-                return LatchRows.count(access.table(), name());
-            });
+            DataQuery.Found found =
+                    (fresh ? access : access.at(Consistency.LOCAL)).read(new DataQuery.Latch(firstSeen));
+            firstSeen = Math.min(firstSeen, found.number());
+            count = LatchRows.decode(found.value());
             return count.orElse(1) == 0 || opened > firstSeen ? Optional.of(true) : Optional.empty();
         }
 
@@ -90,6 +90,11 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
             }
             opened = change.version();
             return true;
+        }
+
+        @Override
+        public DataQuery condition() {
+            return new DataQuery.Opened(firstSeen);
         }
     }
 }

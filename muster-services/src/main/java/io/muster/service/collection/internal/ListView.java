@@ -48,14 +48,15 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         return access.size();
     }
 
-    private int localSize() {
-        return access.table().keys(name()).size();
-    }
-
     @Override
     public E get(int index) {
-        return elements.decode(
-                access.read(() -> ListRows.element(access.table(), name(), Objects.checkIndex(index, localSize()))));
+        return elements.decode(stored(index));
+    }
+
+    private Bytes stored(int index) {
+        DataQuery.Found found = access.read(new DataQuery.AtIndex(index, false));
+        Objects.checkIndex(index, found.number());
+        return Objects.requireNonNull(found.value());
     }
 
     @Override
@@ -69,12 +70,11 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     }
 
     private E end(boolean last) {
-        return elements.decode(access.read(() -> {
-            if (localSize() == 0) {
-                throw empty();
-            }
-            return ListRows.element(access.table(), name(), last ? localSize() - 1 : 0);
-        }));
+        Bytes value = access.read(new DataQuery.AtIndex(0, last)).value();
+        if (value == null) {
+            throw empty();
+        }
+        return elements.decode(value);
     }
 
     private NoSuchElementException empty() {
@@ -125,18 +125,16 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public E set(int index, E element) {
-        elements.beforeOverwrite(() -> access.<@Nullable Bytes>read(
-                () -> index >= 0 && index < localSize() ? ListRows.element(access.table(), name(), index) : null));
+        elements.beforeOverwrite(
+                () -> access.read(new DataQuery.AtIndex(index, false)).value());
         return removed(within(index, replace(index, null, elements.encode(element))))
                 .orElseThrow();
     }
 
     /** Replaces an element. Only its growth counts against the bound of all collections. */
     private DataReply replace(int index, @Nullable Bytes expected, Bytes value) {
-        if (access.table().bytes() + value.size() > access.maxBytes()) {
-            Bytes old =
-                    access.read(() -> ListRows.element(access.table(), name(), Objects.checkIndex(index, localSize())));
-            access.admit((long) value.size() - old.size());
+        if (!access.space().fits(value.size())) {
+            access.admit((long) value.size() - stored(index).size());
         }
         var replacement = new DataCommand.Splice(name(), access.type(), index, false, true, expected, List.of(value));
         // Two values that each fit a command may not fit it together.
@@ -294,10 +292,9 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     private <T> Iterator<T> iterator(Function<Bytes, T> decode) {
         AtomicInteger next = new AtomicInteger();
-        return new Pages<Bytes>(last -> access.read(() -> Pages.take(
-                        IntStream.range(next.get(), localSize())
-                                .mapToObj(index -> ListRows.element(access.table(), name(), index)),
-                        Bytes::size)))
+        return new Pages<Bytes>(last -> access.read(new DataQuery.FromIndex(next.get())).entries().stream()
+                        .map(DataQuery.Entry::value)
+                        .toList())
                 .decoded(
                         value -> {
                             next.incrementAndGet();

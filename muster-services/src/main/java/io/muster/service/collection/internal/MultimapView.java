@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * Implements {@link ReplicatedMultimap} with one entry for each pair. Its key is the encoded key followed by the
@@ -21,12 +20,10 @@ import java.util.function.UnaryOperator;
 record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
         implements ReplicatedMultimap<K, V>, View<ReplicatedMultimap<K, V>> {
     static <K, V> MultimapView<K, V> of(DataAccess access, Element<K> keys, Element<V> values) {
-        UnaryOperator<Bytes> value =
-                pair -> access.table().require(access.name(), pair).value();
         return new MultimapView<>(
                 access,
-                new Keys<>(access, keys, pair -> keyOf(pair, value.apply(pair))),
-                new Keys<>(access, values, value));
+                new Keys<>(access, keys, pair -> keyOf(pair.key(), pair.value())),
+                new Keys<>(access, values, DataQuery.Entry::value));
     }
 
     private static Bytes keyOf(Bytes pair, Bytes value) {
@@ -80,13 +77,9 @@ record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
     }
 
     private List<Bytes> valuesOf(K key, long limit) {
-        Bytes prefix = keys.encode(key);
-        return access.readLive(null, expired -> access.table()
-                .keysWithPrefix(name(), prefix)
-                .filter(pair -> !expired.contains(pair))
-                .limit(limit)
-                .map(values.part())
-                .toList());
+        return access.read(new DataQuery.WithPrefix(keys.encode(key), limit)).entries().stream()
+                .map(DataQuery.Entry::value)
+                .toList();
     }
 
     @Override

@@ -7,15 +7,12 @@ import io.muster.service.internal.builds.Unreadable;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicatedPriorityQueue}. */
 record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         implements ReplicatedPriorityQueue<K, V>, View<ReplicatedPriorityQueue<K, V>> {
-
-    private record Stored(Bytes key, DataTable.Row row) {}
 
     @Override
     public ReplicatedPriorityQueue<K, V> with(DataAccess other) {
@@ -97,8 +94,12 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     @Override
     public Optional<Item<K, V>> find(K key) {
-        Bytes bytes = keys.encode(key);
-        return item(access.read(() -> DataState.displaced(bytes, access.table().find(name(), bytes))));
+        return item(first(new DataQuery.Find(keys.encode(key))));
+    }
+
+    private DataReply first(DataQuery query) {
+        DataQuery.Entry first = access.read(query).first();
+        return first == null ? new DataReply.Done() : first.item();
     }
 
     @Override
@@ -124,12 +125,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private DataReply end(boolean highest) {
-        return access.read(() -> {
-            Bytes key = DataState.end(access.table(), name(), highest);
-            return key == null
-                    ? new DataReply.Done()
-                    : DataState.displaced(key, access.table().find(name(), key));
-        });
+        return first(new DataQuery.Extreme(highest));
     }
 
     @Override
@@ -205,26 +201,12 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Iterator<Item<K, V>> iterate(boolean descending) {
-        return new Pages<Stored>(last -> access.read(() -> pageAfter(last, descending)))
+        return new Pages<DataQuery.Entry>(last -> access.read(new DataQuery.Ranked(
+                                last == null ? null : new DataTable.Rank(last.priority(), last.arrival()), descending))
+                        .entries())
                 .decoded(
-                        stored -> item(DataState.displaced(stored.key(), stored.row()))
-                                .orElseThrow(),
-                        stored -> access.update(stored.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
-    }
-
-    private List<Stored> pageAfter(@Nullable Stored last, boolean descending) {
-        NavigableMap<DataTable.Rank, Bytes> ranks = access.table().ranks(name());
-        if (descending) {
-            ranks = ranks.descendingMap();
-        }
-        if (last != null) {
-            ranks = ranks.tailMap(
-                    new DataTable.Rank(last.row().priority(), last.row().arrival()), false);
-        }
-        return Pages.take(
-                Pages.lazily(ranks.values())
-                        .map(key -> new Stored(key, access.table().require(name(), key))),
-                stored -> stored.key().size() + stored.row().value().size());
+                        entry -> item(entry.item()).orElseThrow(),
+                        entry -> access.update(entry.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 
     @Override

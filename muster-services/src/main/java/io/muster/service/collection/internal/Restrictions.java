@@ -30,6 +30,14 @@ final class Restrictions {
         return published.getOrDefault(name, List.of());
     }
 
+    /** Notes on a client, which has no rules of its own, the claims that the leader has reported for a name. */
+    void remember(String name, List<Claim> claims) {
+        if (published.size() > NAMES_MAX) {
+            published.clear();
+        }
+        published.compute(name, (key, old) -> claims.isEmpty() ? null : claims);
+    }
+
     boolean permit(DataCommand command) {
         return switch (command) {
             case DataCommand.Named named -> of(named.name()).isEmpty();

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The threads of this node that wait for a queue, a latch or a barrier. This class is thread-safe. */
 final class Waiters {
@@ -26,6 +27,7 @@ final class Waiters {
 
     private final Host host;
     private final DataTable table;
+    private final @Nullable DataReads leader;
     private final String incarnation;
     private final AtomicLong calls = new AtomicLong();
 
@@ -42,6 +44,9 @@ final class Waiters {
         /** Returns whether a change needs another attempt. It runs on another thread, and must not block. */
         boolean affectedBy(DataTable.Changed change);
 
+        /** Returns a query whose number is positive if another attempt may succeed. A client waits for that. */
+        DataQuery condition();
+
         /** Returns whether only the longest waiting call is woken, which wakes the next when it ends. */
         default boolean competes() {
             return false;
@@ -50,7 +55,9 @@ final class Waiters {
 
     private record Waiter(Goal<?> goal, Wakeup wakeup) {}
 
-    Waiters(MusterNode node, DataTable table) {
+    /** Creates the waiters of a member, or those of a client, which gets no notices and asks the leader. */
+    Waiters(MusterNode node, DataTable table, @Nullable DataReads leader) {
+        this.leader = leader;
         this.host = node.host();
         this.table = table;
         this.incarnation = node.id() + "/" + host.clock().millis() + "/" + host.nanoTime() + "/";
@@ -70,7 +77,7 @@ final class Waiters {
         byName.merge(name, List.of(waiter), (all, one) -> Stream.concat(all.stream(), one.stream())
                 .toList());
         try {
-            return repeat(goal, waiter.wakeup(), deadline);
+            return repeat(name, goal, waiter, deadline);
         } finally {
             table.watch(name, -1);
             List<Waiter> left = byName.computeIfPresent(
@@ -86,8 +93,10 @@ final class Waiters {
         }
     }
 
-    private <T> Optional<T> repeat(Goal<T> goal, Wakeup wakeup, long deadline) throws InterruptedException {
+    private <T> Optional<T> repeat(String name, Goal<T> goal, Waiter waiter, long deadline)
+            throws InterruptedException {
         boolean fresh = true;
+        long seen = -1;
         while (true) {
             host.sleep(Duration.ZERO);
             if (stopped) {
@@ -109,8 +118,20 @@ final class Waiters {
                 }
                 fresh = true;
             }
-            wakeup.await(Waits.min(Waits.left(host, deadline), fresh ? RETRY_AFTER : Driver.IDLE));
+            Duration pause = Waits.min(Waits.left(host, deadline), fresh ? RETRY_AFTER : Driver.IDLE);
+            if (leader != null && !fresh && isNext(name, waiter)) {
+                // Each version ends one wait at most, so a condition that stays true does not make this loop spin.
+                seen = leader.await(new DataReads.Await(name, goal.condition(), seen), pause)
+                        .orElse(seen);
+            } else {
+                waiter.wakeup().await(pause);
+            }
         }
+    }
+
+    private boolean isNext(String name, Waiter waiter) {
+        return !waiter.goal().competes()
+                || byName.getOrDefault(name, List.of(waiter)).getFirst().equals(waiter);
     }
 
     private static boolean isTransient(MusterException failure) {

@@ -8,6 +8,7 @@ import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.service.collection.Change;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -15,8 +16,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Watch<K, V> implements Subscriber {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+    private static final Duration POLL_EVERY = Duration.ofMillis(200);
 
     private final DataAccess access;
 
@@ -46,8 +48,6 @@ final class Watch<K, V> implements Subscriber {
 
     /** Set once this node has lacked a required claim. The watch then stays silent, because it has missed changes. */
     private boolean refused;
-
-    private record Content(Map<Bytes, Bytes> entries, long version) {}
 
     private Watch(Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
         this.access = slots.access().at(Consistency.LOCAL);
@@ -67,6 +67,12 @@ final class Watch<K, V> implements Subscriber {
             Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
         Watch<K, V> watch = new Watch<>(slots, only, keys, watcher);
         DataAccess access = slots.access();
+        if (access.group().onClient()) {
+            access.guard().refresh(access.name());
+            access.guard().check(access.name());
+            access.group().host().start("muster-watch", watch::follow);
+            return () -> watch.closed.set(true);
+        }
         access.guard().check(access.name());
         // Before the first read of the content, so that every later change has a notice.
         access.table().watch(access.name(), 1);
@@ -77,6 +83,40 @@ final class Watch<K, V> implements Subscriber {
                 unsubscribe.run();
             }
         };
+    }
+
+    /** Takes the notices from the leader's {@link ChangeFeed}, until the watch or this client ends. */
+    private void follow() {
+        ChangeFeed.Position position = ChangeFeed.Position.NONE;
+        try {
+            while (!closed.get() && !refused) {
+                // A watcher may leave the flag set.
+                Thread.interrupted();
+                Optional<ChangeFeed.Batch> batch =
+                        access.reads().feed().poll(new ChangeFeed.Poll(access.name(), only, position));
+                if (batch.isPresent()) {
+                    position = batch.get().end();
+                    deliver(batch.get());
+                }
+                if (batch.isEmpty() || batch.get().changes().isEmpty()) {
+                    Waits.doneUninterruptibly(access.group().host(), new CompletableFuture<>(), POLL_EVERY);
+                }
+            }
+        } catch (NotReadyException stopped) {
+            Driver.LOG.log(Level.DEBUG, () -> "a watch of '" + access.name() + "' ends with its node");
+        }
+    }
+
+    private void deliver(ChangeFeed.Batch batch) {
+        access.guard().restrictions().remember(access.name(), batch.claims());
+        if (batch.gap()) {
+            reset(0);
+        }
+        for (DataTable.Changed change : batch.changes()) {
+            if (!closed.get()) {
+                notice(0, change);
+            }
+        }
     }
 
     @Override
@@ -107,29 +147,20 @@ final class Watch<K, V> implements Subscriber {
     }
 
     private void reportContent() {
-        Content content = content();
+        DataQuery.Found content = content();
         if (content != null) {
-            covered = content.version();
+            covered = content.number();
             Map<K, V> decoded = new LinkedHashMap<>();
-            content.entries().forEach((key, value) -> decoded.put(keys.apply(key), values.decode(value)));
+            content.entries().forEach(entry -> decoded.put(keys.apply(entry.key()), values.decode(entry.value())));
             watcher.accept(new Change.Reset<>(Collections.unmodifiableMap(decoded), covered));
         }
     }
 
     /** Waits for a replica that is still recovering; returns null if the watch or the node ends first. */
-    private @Nullable Content content() {
+    private DataQuery.@Nullable Found content() {
         while (!closed.get()) {
             try {
-                return access.readLive(only, expired -> {
-                    Map<Bytes, Bytes> entries = new LinkedHashMap<>();
-                    NavigableSet<Bytes> all = access.table().keys(access.name());
-                    for (Bytes key : only == null ? all : all.subSet(only, true, only, true)) {
-                        entries.put(
-                                key, access.table().require(access.name(), key).value());
-                    }
-                    entries.keySet().removeAll(expired);
-                    return new Content(entries, access.table().version(access.name()));
-                });
+                return access.read(new DataQuery.Content(only));
             } catch (MusterException e) {
                 if (e instanceof NotReadyException node && node.phase().compareTo(ClusterStatus.Phase.RUNNING) > 0) {
                     return null;

@@ -1,6 +1,7 @@
 package io.muster.service.lock.internal;
 
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -12,6 +13,8 @@ import io.muster.spi.Telemetry;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -21,23 +24,29 @@ final class LeaseKeeper {
     private static final int RENEWALS_PER_TTL = 9;
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
-    private final LockTable table;
+    private final LockQueries queries;
     private final Host host;
     private final Duration ttl;
     private final Driver driver;
+
+    /** On a client, compares the claims instead of the other driver, which a slow answer must not delay. */
+    private final Driver grants;
+
     private final LongAdder renewals;
     private final LongAdder losses;
     private volatile @Nullable Lease current;
     private @Nullable CompletableFuture<Lease> opening;
     private volatile boolean stopped;
     private long nextRenewal;
+    private long newestToken;
 
-    LeaseKeeper(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, Duration ttl) {
+    LeaseKeeper(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockQueries queries, Duration ttl) {
         this.group = group;
-        this.table = table;
+        this.queries = queries;
         this.host = group.host();
         this.ttl = ttl;
         this.driver = Driver.dedicated(host, "muster-lease");
+        this.grants = Driver.dedicated(host, "muster-lease-grants");
         this.nextRenewal = host.nanoTime();
         this.renewals = group.node().telemetry().counter("muster_lease_renewals_total");
         this.losses = group.node().telemetry().counter("muster_leases_lost_total");
@@ -52,6 +61,16 @@ final class LeaseKeeper {
                 "muster_locks_waiting",
                 () -> holds().stream().filter(hold -> hold.token() == 0).count());
         driver.start(this::step);
+        if (group.onClient()) {
+            grants.start(this::followGrants);
+        }
+    }
+
+    /** Notes that a claim waits. A client gets no notice of its grant, so it asks for it. */
+    void expectGrant() {
+        if (group.onClient()) {
+            grants.wake();
+        }
     }
 
     /** Returns the valid lease, or opens one. Concurrent callers share one attempt, which ends by itself. */
@@ -114,9 +133,32 @@ final class LeaseKeeper {
             if (!lease.idle()) {
                 renew(lease);
             }
-            reconcile(lease);
+            if (!group.onClient()) {
+                reconcile(lease, queries.claims(lease.id()));
+            }
         }
         return Waits.min(Waits.left(host, nextRenewal), lease.left());
+    }
+
+    /** Keeps one query open on the leader while a claim waits. Otherwise it compares as often as a member. */
+    private Duration followGrants() {
+        Lease lease = current;
+        if (lease == null || !lease.valid()) {
+            return Driver.IDLE;
+        }
+        Duration period = ttl.dividedBy(RENEWALS_PER_TTL);
+        boolean waits = lease.holds().stream().anyMatch(hold -> !hold.granted().isDone());
+        try {
+            Optional<Map<Long, Long>> granted =
+                    waits ? queries.awaitGrant(lease.id(), newestToken, period) : Optional.empty();
+            Map<Long, Long> claims = granted.orElseGet(() -> queries.claims(lease.id()));
+            reconcile(lease, claims);
+            claims.values().forEach(token -> newestToken = Math.max(newestToken, token));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            grants.stop();
+        }
+        return waits ? Duration.ZERO : period;
     }
 
     /** Does not wait, so that a slow answer delays neither the next renewal nor the report of a loss. */
@@ -135,8 +177,8 @@ final class LeaseKeeper {
 
     /** Finds grants whose notice was lost, and claims whose release was lost or overtaken by their request. */
     @SuppressWarnings("FutureReturnValueIgnored") // the next comparison repeats a failed release
-    private void reconcile(Lease lease) {
-        group.local(() -> table.claimsOf(lease.id())).forEach((request, token) -> {
+    private void reconcile(Lease lease, Map<Long, Long> claims) {
+        claims.forEach((request, token) -> {
             Hold hold = lease.find(request);
             if (hold == null) {
                 group.submit(new LockCommand.Release(lease.id(), request));
@@ -146,7 +188,8 @@ final class LeaseKeeper {
         });
     }
 
-    void lose(Lease lease) {
+    /** Ends a lease on this node, and returns whether it held a lock. */
+    boolean lose(Lease lease) {
         List<Hold> lost = lease.end();
         List<String> held = lost.stream()
                 .filter(hold -> hold.token() != 0)
@@ -164,6 +207,7 @@ final class LeaseKeeper {
                                     : "it could not renew its lease within muster.lease.ttl, " + ttl.toMillis()
                                             + " ms"));
         }
+        return !held.isEmpty();
     }
 
     List<Hold> holds() {
@@ -175,9 +219,25 @@ final class LeaseKeeper {
     void stop() {
         stopped = true;
         driver.stop();
+        grants.stop();
         Lease lease = current;
         if (lease != null) {
-            lose(lease);
+            boolean valid = lease.valid();
+            boolean held = lose(lease);
+            if (valid && !held && group.onClient()) {
+                giveUp(lease);
+            }
+        }
+    }
+
+    /** Ends the lease of a client, whose id no later process has, with the claims whose release is still under way. */
+    private void giveUp(Lease lease) {
+        try {
+            queries.renewals(lease.id())
+                    .ifPresent(count ->
+                            group.call(new LockCommand.Expire(lease.id(), count), WriteOptions.of(Driver.IDLE)));
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> "the lease of this client is left to expire: " + e.getMessage());
         }
     }
 }

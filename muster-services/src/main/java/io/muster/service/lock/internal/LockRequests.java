@@ -27,7 +27,7 @@ final class LockRequests {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
-    private final LockTable table;
+    private final LockQueries queries;
     private final LeaseKeeper keeper;
     private final Host host;
     private volatile boolean stopping;
@@ -35,9 +35,9 @@ final class LockRequests {
     /** The cluster's first answer may take until {@code answerBy}, even if the caller does not wait in the queue. */
     private record Request(String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy) {}
 
-    LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, LeaseKeeper keeper) {
+    LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockQueries queries, LeaseKeeper keeper) {
         this.group = group;
-        this.table = table;
+        this.queries = queries;
         this.keeper = keeper;
         this.host = group.host();
     }
@@ -81,19 +81,20 @@ final class LockRequests {
     }
 
     private void checkBounds(String name, boolean shared) {
-        String full = group.<@Nullable String>local(() -> {
-            if (shared && table.holders(name) >= READERS_MAX) {
-                return "the table of " + READERS_MAX + " readers of the lock '" + Namespace.plain(name) + "'";
-            }
-            int waiters = table.waiters(name);
-            if (waiters >= WAITERS_MAX) {
-                return "the queue of " + WAITERS_MAX + " requests for the lock '" + Namespace.plain(name) + "'";
-            }
-            return waiters < 0 && table.names() >= NAMES_MAX ? "the table of " + NAMES_MAX + " locks" : null;
-        });
+        String full = queries.load(name).map(load -> full(name, shared, load)).orElse(null);
         if (full != null) {
             throw new OverloadedException(full, Driver.IDLE, null);
         }
+    }
+
+    private static @Nullable String full(String name, boolean shared, LockQueries.Load load) {
+        if (shared && load.holders() >= READERS_MAX) {
+            return "the table of " + READERS_MAX + " readers of the lock '" + Namespace.plain(name) + "'";
+        }
+        if (load.waiters() >= WAITERS_MAX) {
+            return "the queue of " + WAITERS_MAX + " requests for the lock '" + Namespace.plain(name) + "'";
+        }
+        return load.waiters() < 0 && load.names() >= NAMES_MAX ? "the table of " + NAMES_MAX + " locks" : null;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // LeaseKeeper repeats a failed withdrawal
@@ -137,6 +138,8 @@ final class LockRequests {
         if (reply instanceof CoordinationReply.Claimed claimed) {
             if (claimed.token() != 0) {
                 hold.granted().complete(claimed.token());
+            } else {
+                keeper.expectGrant();
             }
             return true;
         }

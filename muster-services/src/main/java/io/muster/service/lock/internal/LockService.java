@@ -44,7 +44,7 @@ public final class LockService implements Locks {
     private static final int CAMPAIGNS_MAX = 10_000;
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
-    private final LockTable table;
+    private final LockQueries queries;
     private final CallContexts contexts;
     private final Host host;
     private final LeaseKeeper keeper;
@@ -63,17 +63,23 @@ public final class LockService implements Locks {
         Duration ttl = config.get(ServiceKeys.LEASE_TTL)
                 .orElse(config.timing().electionTimeout().multipliedBy(3));
         this.group = group;
-        this.table = table;
+        this.queries = new LockQueries(group, table);
         this.contexts = contexts;
         this.host = group.host();
-        this.keeper = new LeaseKeeper(group, table, ttl);
-        this.requests = new LockRequests(group, table, keeper);
+        this.keeper = new LeaseKeeper(group, queries, ttl);
+        this.requests = new LockRequests(group, queries, keeper);
         this.limiters = new RateLimiters(group);
         this.expirer = Driver.dedicated(host, "muster-lease-expiry");
         // The keeper compares the whole state at each renewal, so a gap in the notices needs no action.
-        this.unsubscribe = host.system().withCallbacks(() -> group.subscribe(keeper::onNotice, () -> {}));
+        Consumer<Object> onNotice = notice -> {
+            keeper.onNotice(notice);
+            queries.onNotice(notice);
+        };
+        this.unsubscribe = host.system().withCallbacks(() -> group.subscribe(onNotice, () -> {}));
         keeper.start();
-        expirer.start(new LeaseExpirer(group, table, ttl)::step);
+        if (!group.onClient()) {
+            expirer.start(new LeaseExpirer(group, table, ttl)::step);
+        }
     }
 
     private static String stored(String name) {
@@ -133,24 +139,32 @@ public final class LockService implements Locks {
 
     @Override
     public Optional<Holder> holder(String name) {
-        String stored = stored(name);
-        return group.read(() -> table.holder(stored));
+        return holder(Namespace.LOCK, Names.check("lock", name));
+    }
+
+    /** Returns the first holder of a name in any namespace. */
+    public Optional<Holder> holder(Namespace space, String name) {
+        String stored = space.qualify(name);
+        return Optional.ofNullable(
+                queries.holders(List.of(stored), Consistency.LINEARIZABLE).get(stored));
     }
 
     /** Returns the first holder of each of these locks that has one, by the name of the lock. */
     public Map<String, Holder> holders(Collection<String> names, Consistency level) {
-        return group.read(level, () -> {
-            Map<String, Holder> found = new HashMap<>();
-            names.forEach(
-                    name -> table.holder(Namespace.LOCK.qualify(name)).ifPresent(holder -> found.put(name, holder)));
-            return found;
-        });
+        Map<String, Holder> found = new HashMap<>();
+        queries.holders(names.stream().map(Namespace.LOCK::qualify).toList(), level)
+                .forEach((stored, holder) -> found.put(Namespace.plain(stored), holder));
+        return found;
     }
 
     @Override
     public Optional<LockStatus> status(String name) {
-        String stored = stored(name);
-        return group.read(() -> table.status(stored));
+        return queries.status(stored(name));
+    }
+
+    /** Returns all locks of a namespace. */
+    public List<LockStatus> list(Namespace space) {
+        return queries.list(space, "", Integer.MAX_VALUE);
     }
 
     @Override
@@ -158,7 +172,7 @@ public final class LockService implements Locks {
         if (limit < 1 || limit > PAGE_MAX) {
             throw new IllegalArgumentException("a page of " + limit + " locks: use 1 to " + PAGE_MAX);
         }
-        return group.read(() -> table.list(Namespace.LOCK, after, limit));
+        return queries.list(Namespace.LOCK, after, limit);
     }
 
     @Override
@@ -180,11 +194,13 @@ public final class LockService implements Locks {
     }
 
     /**
-     * Like {@link #campaign}, without a scope. A stop interrupts the callback only after the grace period. The second
+     * Like {@link #campaign}, without a scope, for work that runs on members only.
+     * A stop interrupts the callback only after the grace period. The second
      * argument of the callback tells whether another thread has had it interrupted.
      */
     public AutoCloseable campaignWithGrace(String name, BiConsumer<Held, BooleanSupplier> onElected) {
-        return campaign(name, onElected, true);
+        WorkflowThread.forbid("an election");
+        return group.onClient() ? () -> {} : campaign(name, onElected, true);
     }
 
     private AutoCloseable campaign(String name, BiConsumer<Held, BooleanSupplier> onElected, boolean withGrace) {

@@ -244,6 +244,13 @@ public final class LockTable {
         return copy;
     }
 
+    /** Returns how often a lease was renewed, or null if there is no such lease. */
+    @Nullable
+    Long renewals(long lease) {
+        LeaseRow row = leases.find(lease);
+        return row == null ? null : row.renewals();
+    }
+
     int holders(String name) {
         Line line = lines.get(name);
         return line == null ? 0 : line.holding.size();

@@ -152,7 +152,7 @@ final class RateLimiters {
         if (group.level() < 2) {
             // The first write of a node raises the level if it can, and the read lets this replica catch up.
             group.call(new TaskCommand.Tick());
-            if (group.read(group::level) < 2) {
+            if (group.currentLevel() < 2) {
                 throw new ServiceException(
                         "MUSTER-0813",
                         ServiceException.Reason.UNAVAILABLE,

@@ -5,10 +5,12 @@ import io.muster.ServiceException;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.Campaign;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.lock.internal.Namespace;
@@ -36,10 +38,27 @@ public final class ScheduleService implements ClusterSchedules {
     private final Map<String, Campaign> campaigns = new ConcurrentHashMap<>();
     private final CallContexts contexts;
     private final Deletions deletions;
+    private final ServiceQuery<StoredNames, Listing> listing;
+    private final ServiceQuery<String, Stored> single;
+    private final ServiceQuery<String, Records> records;
     private final Runnable unsubscribe;
 
     /** A schedule for which this node is a candidate. The signal tells its loop to read the state again. */
     record Registration(Schedule schedule, ScheduledTask task, Wakeup changed) {}
+
+    /** The stored state of a schedule. */
+    record Stored(
+            String name,
+            Optional<TaskTable.Progress> progress,
+            boolean paused,
+            Optional<Holder> holder,
+            Optional<TaskTable.RecordRow> last) {}
+
+    record StoredNames(List<String> all) {}
+
+    record Listing(List<Stored> all) {}
+
+    record Records(List<TaskTable.RecordRow> all) {}
 
     ScheduleService(
             ServiceGroup<CoordinationCommand, CoordinationReply> group,
@@ -51,6 +70,17 @@ public final class ScheduleService implements ClusterSchedules {
         this.state = state;
         this.locks = locks;
         this.contexts = contexts;
+        this.listing = group.query("schedules", StoredNames.class, Listing.class, more -> {
+            Set<String> names = new TreeSet<>(state.tasks().schedules());
+            names.addAll(more.all());
+            return new Listing(names.stream().map(name -> read(state, name)).toList());
+        });
+        this.single = group.query("schedule", String.class, Stored.class, name -> read(state, name));
+        this.records = group.query(
+                "records",
+                String.class,
+                Records.class,
+                name -> new Records(state.tasks().records(name)));
         Deletions watched = new Deletions(group, state.tasks());
         this.deletions = watched;
         this.unsubscribe = group.subscribe(
@@ -89,6 +119,10 @@ public final class ScheduleService implements ClusterSchedules {
             throw new IllegalArgumentException(
                     "the schedule '" + name + "' is already registered on this node: use another name");
         }
+        if (group.onClient()) {
+            // The members register the same schedule, and run it.
+            return () -> registered.remove(stored, made);
+        }
         try {
             Deletions.Watch watch = deletions.watch(stored);
             Campaign campaign = locks.start(stored, tenure -> {
@@ -121,43 +155,48 @@ public final class ScheduleService implements ClusterSchedules {
 
     @Override
     public List<ScheduleStatus> list() {
-        return group.read(() -> {
-            Set<String> names = new TreeSet<>(state.tasks().schedules());
-            names.addAll(registered.keySet());
-            return names.stream().map(this::status).toList();
-        });
+        StoredNames own = new StoredNames(group.onClient() ? List.of() : List.copyOf(registered.keySet()));
+        return listing.get(own).all().stream().map(this::status).toList();
     }
 
-    private ScheduleStatus status(String name) {
-        Optional<TaskTable.Progress> progress = state.tasks().progress(name);
-        Optional<Schedule> local = Optional.ofNullable(registered.get(name)).map(Registration::schedule);
-        boolean paused = state.tasks().control(name).paused();
-        List<TaskTable.RecordRow> records = state.tasks().records(name);
+    private static Stored read(CoordinationState state, String name) {
+        return new Stored(
+                name,
+                state.tasks().progress(name),
+                state.tasks().control(name).paused(),
+                state.locks().holder(name),
+                state.tasks().records(name).reversed().stream().findFirst());
+    }
+
+    private ScheduleStatus status(Stored stored) {
+        Optional<TaskTable.Progress> progress = stored.progress();
+        Optional<Schedule> local =
+                Optional.ofNullable(registered.get(stored.name())).map(Registration::schedule);
         return new ScheduleStatus(
-                Namespace.plain(name),
+                Namespace.plain(stored.name()),
                 progress.map(TaskTable.Progress::times)
                         .orElse(local.map(Schedule::toString).orElse("")),
-                paused,
-                state.locks().holder(name),
+                stored.paused(),
+                stored.holder(),
                 progress.map(TaskTable.Progress::running).map(run -> Instant.ofEpochMilli(run.time())),
-                local.filter(schedule -> !paused)
+                local.filter(schedule -> !stored.paused())
                         .flatMap(schedule -> progress.flatMap(at -> Backlog.first(schedule, at))),
-                records.isEmpty() ? Optional.empty() : Optional.of(toRecord(records.getLast())));
+                stored.last().map(ScheduleService::toRecord));
     }
 
     @Override
     public List<RunRecord> records(String name) {
         String stored = stored(name);
-        List<TaskTable.RecordRow> rows = group.read(() -> state.tasks().records(stored));
+        List<TaskTable.RecordRow> rows = records.get(stored).all();
         if (rows.isEmpty()) {
             existing(name);
         }
         return rows.stream().map(ScheduleService::toRecord).toList();
     }
 
-    /** Returns the last run of a schedule in this node's replica. The call needs no quorum. */
+    /** Returns the last run of a schedule as far as this node knows. The call needs no quorum. */
     public Optional<RunRecord> lastRun(String name) {
-        return group.local(() -> state.tasks().records(stored(name))).reversed().stream()
+        return records.peek(stored(name)).map(Records::all).orElse(List.of()).reversed().stream()
                 .map(ScheduleService::toRecord)
                 .filter(run -> run.outcome() != RunRecord.Outcome.SKIPPED)
                 .findFirst();
@@ -176,10 +215,13 @@ public final class ScheduleService implements ClusterSchedules {
                 row.detail());
     }
 
+    private boolean isCandidate(String stored) {
+        return !group.onClient() && registered.containsKey(stored);
+    }
+
     private String existing(String name) {
         String stored = stored(name);
-        if (!registered.containsKey(stored)
-                && group.read(() -> state.tasks().progress(stored)).isEmpty()) {
+        if (!isCandidate(stored) && single.get(stored).progress().isEmpty()) {
             throw new ServiceException(
                     "MUSTER-0805",
                     ServiceException.Reason.NOT_FOUND,
@@ -201,8 +243,7 @@ public final class ScheduleService implements ClusterSchedules {
     @Override
     public void trigger(String name) {
         String stored = existing(name);
-        if (!registered.containsKey(stored)
-                && group.read(() -> state.locks().holder(stored)).isEmpty()) {
+        if (!isCandidate(stored) && single.get(stored).holder().isEmpty()) {
             throw new ServiceException(
                     "MUSTER-0808",
                     ServiceException.Reason.CONFLICT,
@@ -214,8 +255,7 @@ public final class ScheduleService implements ClusterSchedules {
     @Override
     public void delete(String name) {
         String stored = existing(name);
-        // The read of the level lets this replica catch up.
-        if (group.read(group::level) < 2) {
+        if (group.currentLevel() < 2) {
             throw new ServiceException(
                     "MUSTER-0811",
                     ServiceException.Reason.CONFLICT,
@@ -226,6 +266,8 @@ public final class ScheduleService implements ClusterSchedules {
         if (own != null) {
             own.close();
             forget(stored, own);
+        } else if (group.onClient()) {
+            registered.remove(stored);
         }
     }
 

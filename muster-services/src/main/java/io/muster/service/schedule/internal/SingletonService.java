@@ -75,6 +75,10 @@ final class SingletonService implements ClusterSingletons {
             throw new IllegalArgumentException(
                     "the singleton '" + name + "' is already registered on this node: use another name");
         }
+        if (group.onClient()) {
+            // The members register the same singleton, and run it.
+            return () -> registered.remove(stored);
+        }
         try {
             Campaign campaign = locks.start(stored, tenure -> run(tenure, task));
             campaign.finished().thenRun(() -> registered.remove(stored));
@@ -135,12 +139,11 @@ final class SingletonService implements ClusterSingletons {
 
     @Override
     public Optional<Holder> holder(String name) {
-        String stored = stored(name);
-        return group.read(() -> state.locks().holder(stored));
+        return locks.holder(Namespace.SINGLETON, Names.check("singleton", name));
     }
 
     @Override
     public List<LockStatus> list() {
-        return group.read(() -> state.locks().list(Namespace.SINGLETON, "", Integer.MAX_VALUE));
+        return locks.list(Namespace.SINGLETON);
     }
 }

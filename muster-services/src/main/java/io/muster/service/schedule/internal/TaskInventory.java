@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
@@ -24,24 +25,30 @@ import java.util.TreeSet;
 public final class TaskInventory {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final CoordinationState state;
+    private final ServiceQuery<Boolean, Statuses> statuses;
+
+    record Statuses(List<TaskStatus> all) {}
 
     TaskInventory(ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state) {
         this.group = group;
         this.state = state;
+        this.statuses = group.query("tasks", Boolean.class, Statuses.class, none -> new Statuses(all()));
     }
 
     /** Returns the singletons and then the schedules, each by name. */
     public List<TaskStatus> list(Consistency level) {
-        return group.read(level, () -> {
-            Set<String> singletons = new TreeSet<>(state.tasks().vacatedSingletons());
-            state.locks()
-                    .list(Namespace.SINGLETON, "", Integer.MAX_VALUE)
-                    .forEach(held -> singletons.add(Namespace.SINGLETON.qualify(held.name())));
-            List<TaskStatus> all = new ArrayList<>();
-            singletons.forEach(name -> all.add(status(Kind.SINGLETON, name)));
-            state.tasks().schedules().forEach(name -> all.add(status(Kind.SCHEDULE, name)));
-            return all;
-        });
+        return statuses.get(level, true).all();
+    }
+
+    private List<TaskStatus> all() {
+        Set<String> singletons = new TreeSet<>(state.tasks().vacatedSingletons());
+        state.locks()
+                .list(Namespace.SINGLETON, "", Integer.MAX_VALUE)
+                .forEach(held -> singletons.add(Namespace.SINGLETON.qualify(held.name())));
+        List<TaskStatus> all = new ArrayList<>();
+        singletons.forEach(name -> all.add(status(Kind.SINGLETON, name)));
+        state.tasks().schedules().forEach(name -> all.add(status(Kind.SCHEDULE, name)));
+        return all;
     }
 
     private TaskStatus status(Kind kind, String stored) {

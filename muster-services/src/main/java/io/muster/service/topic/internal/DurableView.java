@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 record DurableView<T>(
         ServiceGroup<TopicCommand, TopicReply> group,
         TopicTables tables,
+        TopicQueries queries,
         Consumers consumers,
         long totalMax,
         String name,
@@ -44,13 +45,13 @@ record DurableView<T>(
             throw new IllegalArgumentException(limit + " messages from offset " + offset + ": use 1 to " + PAGE_MAX
                     + " messages and an offset from 0");
         }
-        Page page = query(() -> tables.page(name, tables.offsets(name).position(offset), limit));
+        Page page = queries.page(name, type.name(), offset, limit);
         return IntStream.range(0, page.messages().size())
                 .mapToObj(i -> message(page, i))
                 .toList();
     }
 
-    /** Runs a linearizable query, if the topic has this view's type. */
+    /** Runs a linearizable query on a member, if the topic has this view's type. */
     <R> R query(Supplier<R> query) {
         return group.read(() -> {
             TopicReply refusal = tables.otherType(name, type.name());
@@ -84,7 +85,7 @@ record DurableView<T>(
 
     @Override
     public TopicStatus status() {
-        return query(() -> tables.status(name, type.name()));
+        return queries.status(name, type.name());
     }
 
     @Override

@@ -45,7 +45,11 @@ public final class TopicModule implements ServiceModule, Topics {
     private volatile @Nullable Running running;
 
     private record Running(
-            ServiceGroup<TopicCommand, TopicReply> group, long totalMax, Consumers consumers, TransientHub hub) {}
+            ServiceGroup<TopicCommand, TopicReply> group,
+            TopicQueries queries,
+            long totalMax,
+            Consumers consumers,
+            TransientHub hub) {}
 
     /** Creates the module; the locks must have started before it. */
     public TopicModule(Supplier<LockService> locks, Stalls stalls, CallContexts contexts) {
@@ -70,13 +74,22 @@ public final class TopicModule implements ServiceModule, Topics {
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
                 hub::stop));
-        node.telemetry().gauge("muster_topics_bytes", tables::bytes);
-        running = new Running(group, node.config().get(ServiceKeys.TOPICS_MAX_BYTES), consumers, hub);
+        if (!group.onClient()) {
+            node.telemetry().gauge("muster_topics_bytes", tables::bytes);
+        }
+        running = new Running(
+                group,
+                new TopicQueries(group, tables),
+                node.config().get(ServiceKeys.TOPICS_MAX_BYTES),
+                consumers,
+                hub);
     }
 
-    /** Starts to move the events of a group to their topics. */
+    /** Starts to move the events of a group to their topics. A client leaves that to the members. */
     public void relay(String group, ChangeSource source) {
-        relay(running().group.node().group(group), source);
+        if (!running().group.onClient()) {
+            relay(running().group.node().group(group), source);
+        }
     }
 
     synchronized void relay(Group group, ChangeSource source) {
@@ -123,7 +136,13 @@ public final class TopicModule implements ServiceModule, Topics {
     public DurableTopic<?> durable(String name, Type type) {
         Running on = running();
         return new DurableView<>(
-                on.group, tables, on.consumers, on.totalMax, MessageType.checkName("topic", name), type(type));
+                on.group,
+                tables,
+                on.queries,
+                on.consumers,
+                on.totalMax,
+                MessageType.checkName("topic", name),
+                type(type));
     }
 
     @Override
@@ -133,10 +152,7 @@ public final class TopicModule implements ServiceModule, Topics {
 
     @Override
     public List<TopicStatus> list() {
-        return running().group.read(() -> tables.topics.rows().keySet().stream()
-                .sorted()
-                .map(name -> tables.status(name, ""))
-                .toList());
+        return running().queries.list();
     }
 
     @Override
@@ -177,14 +193,11 @@ public final class TopicModule implements ServiceModule, Topics {
     /** Returns whether a node runs each durable consumer, by topic and name. */
     public List<TaskStatus> consumers(Consistency level) {
         Map<String, String> byLock = new LinkedHashMap<>();
-        running().group.read(level, () -> {
-            for (String topic : tables.topicsWithConsumers()) {
-                tables.consumers(topic)
-                        .keySet()
-                        .forEach(name -> byLock.put(DurableConsumer.lockName(topic, name), topic + "/" + name));
-            }
-            return true;
-        });
+        running()
+                .queries
+                .consumers(level)
+                .forEach(each -> byLock.put(
+                        DurableConsumer.lockName(each.topic(), each.name()), each.topic() + "/" + each.name()));
         Map<String, Holder> holders = locks.get().holders(byLock.keySet(), level);
         List<TaskStatus> all = new ArrayList<>();
         byLock.forEach((lock, name) -> {

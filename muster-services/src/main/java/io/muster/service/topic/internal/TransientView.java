@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.Conditions;
 import io.muster.Member;
+import io.muster.ServiceException;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.ProducerOptions;
@@ -42,6 +43,7 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
 
     private TransientSubscriber<T> open(SubscriberOptions options, @Nullable MessageHandler<T> handler) {
         WorkflowThread.forbid("a topic");
+        requireMember("subscribe to");
         TransientSubscriber<T> subscriber = new TransientSubscriber<>(hub, name, type, options, handler);
         hub.add(subscriber);
         return subscriber;
@@ -50,12 +52,14 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
     @Override
     public Flow.Publisher<T> publisher(SubscriberOptions options) {
         Objects.requireNonNull(options, "options");
+        requireMember("subscribe to");
         return subscriber -> FlowSubscription.start(hub, () -> receiver(options), subscriber);
     }
 
     @Override
     public TopicProducer<T> producer(ProducerOptions options, Consumer<Undelivered<T>> sink) {
         WorkflowThread.forbid("a topic");
+        requireMember("open a producer of");
         ChannelProducer<T> producer =
                 new ChannelProducer<>(hub, name, type, options, hub.scope().around(sink::accept));
         hub.add(name, producer);
@@ -66,6 +70,17 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
     @Override
     public Conditions.Count subscribers(Predicate<? super Member> nodes) {
         return hub.conditions().on(name, nodes);
+    }
+
+    /** Members never send to a client, and keep the channels of members only. */
+    private void requireMember(String action) {
+        if (hub.node().config().client()) {
+            throw new ServiceException(
+                    "MUSTER-0974",
+                    ServiceException.Reason.MISUSE,
+                    "a client cannot " + action + " the transient topic '" + name
+                            + "': run this code on a member, or use a durable topic");
+        }
     }
 
     @Override

@@ -17,6 +17,11 @@ class WaitersTest {
 
     private final Waiters.Goal<Integer> element = new Waiters.Goal<>() {
         @Override
+        public DataQuery condition() {
+            return new DataQuery.Available();
+        }
+
+        @Override
         public Optional<Integer> attempt(boolean fresh) {
             return elements > 0 ? Optional.of(elements--) : Optional.empty();
         }
@@ -35,7 +40,7 @@ class WaitersTest {
     @Test
     void oneNoticeReachesAsManyConsumersAsThereAreElements() {
         try (ServiceCluster cluster = new ServiceCluster(1, Map.of(), services -> {}, Service.COLLECTIONS)) {
-            Waiters waiters = new Waiters(cluster.sim().node("n1"), new DataState().table());
+            Waiters waiters = new Waiters(cluster.sim().node("n1"), new DataState().table(), null);
             var calls = IntStream.range(0, 4)
                     .mapToObj(i -> cluster.fork("n1", () -> waiters.await("q", Duration.ofMinutes(1), element)))
                     .toList();

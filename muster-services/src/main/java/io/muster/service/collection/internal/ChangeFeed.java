@@ -1,0 +1,154 @@
+package io.muster.service.collection.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the recent changes of the collections that clients watch. The feed is local to one process, so a client whose
+ * position is not in it starts again with the whole content. A client polls without waiting, so that a watch holds no
+ * thread here. This class is thread-safe.
+ */
+final class ChangeFeed {
+    static final int CHANGES_MAX = 10_000;
+    private static final int NAMES_MAX = 10_000;
+    private static final long BYTES_MAX = 16 << 20;
+    private static final Duration FORGET_AFTER = Duration.ofSeconds(10);
+
+    private final Host host;
+    private final DataTable table;
+    private final Restrictions restrictions;
+    private final String id;
+    private final ServiceQuery<Poll, Batch> polls;
+    private final Driver cleaner;
+
+    // Guarded by this object.
+    private final TreeMap<Long, DataTable.Changed> changes = new TreeMap<>();
+
+    /** The watched names, of which the first has gone without a poll for longest. */
+    private final LinkedHashMap<String, Watched> names = new LinkedHashMap<>();
+
+    private long last;
+    private long lastDropped;
+    private long bytes;
+    private boolean cleaning;
+
+    /** A position in the feed of one process. */
+    record Position(String feed, long number) {
+        static final Position NONE = new Position("", 0);
+    }
+
+    /** Asks for the changes of a collection, or of one key, after a position. */
+    record Poll(String name, @Nullable Bytes only, Position after) {}
+
+    /** The answer to a poll. After a gap, it has no changes, and all changes after a later read follow its end. */
+    record Batch(boolean gap, List<DataTable.Changed> changes, Position end, List<Restrictions.Claim> claims) {}
+
+    private record Watched(long since, long until) {}
+
+    ChangeFeed(ServiceGroup<DataCommand, DataReply> group, DataTable table, Restrictions restrictions) {
+        this.host = group.host();
+        this.table = table;
+        this.restrictions = restrictions;
+        this.id = group.node().id() + "/" + host.clock().millis() + "/" + host.nanoTime();
+        this.cleaner = new Driver(host, "muster-change-feed");
+        this.polls = group.query("changes", Poll.class, Batch.class, this::answer);
+    }
+
+    /** Asks the leader once, and returns empty if it does not answer. */
+    Optional<Batch> poll(Poll poll) {
+        return polls.peek(poll);
+    }
+
+    /** Runs as a query, so no command is applied meanwhile and every later change has a notice. */
+    private synchronized Batch answer(Poll poll) {
+        long since = renew(poll.name());
+        List<Restrictions.Claim> claims = restrictions.of(poll.name());
+        if (!poll.after().feed().equals(id) || poll.after().number() < Math.max(since, lastDropped)) {
+            return new Batch(true, List.of(), new Position(id, last), claims);
+        }
+        List<DataTable.Changed> found = new ArrayList<>();
+        long size = 0;
+        for (Map.Entry<Long, DataTable.Changed> next :
+                changes.tailMap(poll.after().number(), false).entrySet()) {
+            DataTable.Changed change = next.getValue();
+            if (change.name().equals(poll.name())
+                    && (poll.only() == null || poll.only().equals(change.key()))) {
+                found.add(change);
+                size += size(change);
+            }
+            if (size >= DataAccess.PAGE_BYTES) {
+                return new Batch(false, found, new Position(id, next.getKey()), claims);
+            }
+        }
+        return new Batch(false, found, new Position(id, last), claims);
+    }
+
+    /** Notes a poll, and returns the position from which the feed has the changes of its collection. */
+    private long renew(String name) {
+        Watched known = names.remove(name);
+        if (known == null) {
+            table.watch(name, 1);
+        }
+        long since = known == null ? ++last : known.since();
+        names.put(name, new Watched(since, Waits.deadline(host, FORGET_AFTER)));
+        if (names.size() > NAMES_MAX) {
+            table.watch(names.pollFirstEntry().getKey(), -1);
+        }
+        // A node whose collections no client watches needs no driver.
+        if (!cleaning) {
+            cleaning = true;
+            cleaner.start(this::forgetOld);
+        }
+        return since;
+    }
+
+    private synchronized Duration forgetOld() {
+        while (!names.isEmpty()
+                && !Waits.left(host, names.firstEntry().getValue().until()).isPositive()) {
+            table.watch(names.pollFirstEntry().getKey(), -1);
+        }
+        if (names.isEmpty()) {
+            reset();
+        }
+        return Driver.IDLE;
+    }
+
+    synchronized void add(DataTable.Changed change) {
+        if (names.containsKey(change.name())) {
+            changes.put(++last, change);
+            bytes += size(change);
+            while (changes.size() > CHANGES_MAX || (bytes > BYTES_MAX && changes.size() > 1)) {
+                Map.Entry<Long, DataTable.Changed> oldest = changes.pollFirstEntry();
+                lastDropped = oldest.getKey();
+                bytes -= size(oldest.getValue());
+            }
+        }
+    }
+
+    private static long size(DataTable.Changed change) {
+        return (long) change.key().size() + change.value().size();
+    }
+
+    /** Makes all known positions invalid, as after a gap in this node's notices. */
+    synchronized void reset() {
+        changes.clear();
+        bytes = 0;
+        lastDropped = ++last;
+    }
+
+    void stop() {
+        cleaner.stop();
+    }
+}

@@ -1,0 +1,79 @@
+package io.muster.service.collection.internal;
+
+import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Compares the size of all collections with {@code muster.collections.max-bytes}. This class is thread-safe. */
+final class DataSpace {
+    private final ServiceGroup<DataCommand, DataReply> group;
+    private final DataTable table;
+    private final long maxBytes;
+    private final ServiceQuery<Boolean, Usage> usage;
+
+    /** On a client: the last size that the leader has reported, and what this client has admitted since. */
+    private final AtomicLong estimate = new AtomicLong();
+
+    private volatile long estimateUntil;
+
+    record Usage(long bytes, boolean anyExpired) {}
+
+    DataSpace(ServiceGroup<DataCommand, DataReply> group, DataTable table, long maxBytes) {
+        this.group = group;
+        this.table = table;
+        this.maxBytes = maxBytes;
+        this.estimateUntil = group.host().nanoTime();
+        this.usage = group.query(
+                "space",
+                Boolean.class,
+                Usage.class,
+                none -> new Usage(
+                        table.bytes(), table.anyExpired(group.host().clock().instant())));
+    }
+
+    /** Returns whether there is room to grow. A client reuses a size that leaves room for a second. */
+    boolean fits(long growth) {
+        if (!group.onClient()) {
+            return table.bytes() + growth <= maxBytes;
+        }
+        if (estimate.get() + growth > maxBytes
+                || !Waits.left(group.host(), estimateUntil).isPositive()) {
+            usage.peek(true).ifPresent(now -> {
+                estimate.set(now.bytes());
+                estimateUntil = Waits.deadline(group.host(), Driver.IDLE);
+            });
+        }
+        return estimate.getAndUpdate(bytes -> bytes + growth <= maxBytes ? bytes + growth : bytes) + growth <= maxBytes;
+    }
+
+    /** Throws unless there is room to grow, if necessary after the removal of the expired entries. */
+    void admit(long growth) {
+        if (growth <= 0 || fits(growth)) {
+            return;
+        }
+        if (usage.get(Consistency.LOCAL, true).anyExpired() && sweep()) {
+            // This replica may not have applied the removal yet.
+            usage.get(true);
+        }
+        if (!fits(growth)) {
+            throw new OverloadedException("muster.collections.max-bytes (" + maxBytes + " bytes)", Driver.IDLE, null);
+        }
+    }
+
+    /** Has the log remove the expired entries, and returns whether it answered. */
+    boolean sweep() {
+        try {
+            group.call(new DataCommand.Tick());
+            return true;
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> "expired entries were not removed: " + e.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.muster.service.lock.internal;
+
+import io.muster.Consistency;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.Signals;
+import io.muster.service.lock.Holder;
+import io.muster.service.lock.LockStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The named queries on leases and locks, which serve members and clients. This class is thread-safe. */
+final class LockQueries {
+    /** The most names in one query, which keeps it within the size of a request. */
+    private static final int NAMES_PER_QUERY = 1000;
+
+    private final Signals<Long> grants = new Signals<>();
+    private final ServiceQuery<String, LockStatus> status;
+    private final ServiceQuery<StoredNames, Holders> holders;
+    private final ServiceQuery<Page, Statuses> pages;
+    private final ServiceQuery<String, Load> load;
+    private final ServiceQuery<Since, Claims> claims;
+    private final ServiceQuery<Long, Long> renewals;
+
+    record StoredNames(List<String> all) {}
+
+    record Holders(Map<String, Holder> byName) {}
+
+    record Page(Namespace space, String after, int limit) {}
+
+    record Statuses(List<LockStatus> all) {}
+
+    /** The claims on one name, with -1 waiters if it has none, and the number of all names. */
+    record Load(int holders, int waiters, int names) {}
+
+    /** Selects the claims of a lease if one of them has a larger token; -1 selects them in any case. */
+    record Since(long lease, long token) {}
+
+    /** The token of each claim by request, 0 for one that waits. */
+    record Claims(Map<Long, Long> tokens) {}
+
+    LockQueries(ServiceGroup<?, ?> group, LockTable table) {
+        status = group.query("lock", String.class, LockStatus.class, name -> table.status(name)
+                .orElse(null));
+        holders = group.query("holders", StoredNames.class, Holders.class, names -> {
+            Map<String, Holder> found = new HashMap<>();
+            names.all().forEach(name -> table.holder(name).ifPresent(holder -> found.put(name, holder)));
+            return new Holders(found);
+        });
+        pages = group.query(
+                "locks",
+                Page.class,
+                Statuses.class,
+                page -> new Statuses(table.list(page.space(), page.after(), page.limit())));
+        load = group.query(
+                "load",
+                String.class,
+                Load.class,
+                name -> new Load(table.holders(name), table.waiters(name), table.names()));
+        claims = group.query(
+                "claims",
+                Since.class,
+                Claims.class,
+                since -> claims(table, since),
+                since -> wakeup -> grants.add(since.lease(), wakeup));
+        renewals = group.query("renewals", Long.class, Long.class, table::renewals);
+    }
+
+    private static @Nullable Claims claims(LockTable table, Since since) {
+        Map<Long, Long> tokens = table.claimsOf(since.lease());
+        return tokens.values().stream().anyMatch(token -> token > since.token()) ? new Claims(tokens) : null;
+    }
+
+    /** Wakes the clients that wait for a grant. */
+    void onNotice(Object notice) {
+        if (notice instanceof LockTable.Granted grant) {
+            grants.signal(grant.lease());
+        }
+    }
+
+    Optional<LockStatus> status(String stored) {
+        return Optional.ofNullable(status.read(Consistency.LINEARIZABLE, stored));
+    }
+
+    /** Returns the first holder of each of the stored names that has one. */
+    Map<String, Holder> holders(List<String> stored, Consistency level) {
+        Map<String, Holder> found = new HashMap<>();
+        for (int from = 0; from < stored.size(); from += NAMES_PER_QUERY) {
+            List<String> some = stored.subList(from, Math.min(stored.size(), from + NAMES_PER_QUERY));
+            found.putAll(holders.get(level, new StoredNames(some)).byName());
+        }
+        return found;
+    }
+
+    List<LockStatus> list(Namespace space, String after, int limit) {
+        return pages.get(new Page(space, after, limit)).all();
+    }
+
+    /** Returns the load of a stored name without a quorum; empty if a client gets no answer. */
+    Optional<Load> load(String stored) {
+        return load.peek(stored);
+    }
+
+    /** Returns the claims of a lease without a quorum; none if a client gets no answer. */
+    Map<Long, Long> claims(long lease) {
+        return claims.peek(new Since(lease, -1)).map(Claims::tokens).orElse(Map.of());
+    }
+
+    /** Waits until a lease has a grant after a token, and returns its claims, or empty at the limit. */
+    Optional<Map<Long, Long>> awaitGrant(long lease, long token, Duration limit) throws InterruptedException {
+        return claims.await(new Since(lease, token), limit).map(Claims::tokens);
+    }
+
+    /** Returns how often a lease was renewed; empty if it has ended or a client gets no answer. */
+    Optional<Long> renewals(long lease) {
+        return renewals.peek(lease);
+    }
+}
