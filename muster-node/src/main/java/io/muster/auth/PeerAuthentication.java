@@ -1,6 +1,7 @@
 package io.muster.auth;
 
 import io.muster.MusterConfig;
+import io.muster.config.ClientIds;
 import io.muster.config.SecurityKeys;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerAuthenticator.Accepted;
@@ -48,7 +49,7 @@ public final class PeerAuthentication {
     public PeerAuthentication(
             MusterConfig config, List<PeerAuthenticator> custom, InstantSource clock, Executor context, long now)
             throws JwtException {
-        this.nodeId = config.node().id();
+        this.nodeId = ClientIds.nameOf(config.node().id());
         this.required = !mode(config).equals("optional");
         this.clock = clock;
         this.jwt = JwtAuthenticator.isConfigured(config) ? new JwtAuthenticator(config, clock) : null;
@@ -159,7 +160,7 @@ public final class PeerAuthentication {
 
     /** Returns the claims from a node's verified credentials, or an empty map if it has no valid credentials. */
     public Map<String, List<String>> claims(String id) {
-        return checks.accepted(id).map(Accepted::claims).orElse(Map.of());
+        return checks.accepted(ClientIds.nameOf(id)).map(Accepted::claims).orElse(Map.of());
     }
 
     /** Returns the current authentication warnings for the operator. */

@@ -96,6 +96,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public Group createGroup(String name, String kind, Duration timeout) {
+        parts.requireMember();
         return registrar.create(name, kind, timeout);
     }
 
@@ -116,11 +117,13 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public void adoptState(String group, String id, Duration timeout) {
+        parts.requireMember();
         adoption.adopt(group, id, timeout);
     }
 
     @Override
     public void voidWrite(String group, long index, Duration timeout) {
+        parts.requireMember();
         parts.failedWrites().voidWrite(group, index, timeout);
     }
 
@@ -131,6 +134,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
     }
 
     private ReleaseCommands releaseCommands(String group, Duration timeout) {
+        parts.requireMember();
         parts.table().require(group);
         return parts.releases().commands(group, timeout);
     }
@@ -189,11 +193,13 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public void place(String group, Set<String> nodes, Duration timeout) {
+        parts.requireMember();
         mover.place(group, nodes, timeout);
     }
 
     @Override
     public void deleteGroup(String name, Duration timeout) {
+        parts.requireMember();
         registrar.delete(name, timeout);
     }
 
@@ -209,6 +215,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
      * a refusal is reported as an unfinished change, so that the caller does not assume that nothing has changed.
      */
     private void change(List<MemberChange> changes, long deadline, boolean begun) {
+        parts.requireMember();
         long distinct = changes.stream().map(MemberChange::id).distinct().count();
         if (distinct != changes.size()) {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "a node is changed twice: " + changes);
@@ -262,6 +269,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public void replace(String old, String id, String address, Duration timeout) {
+        parts.requireMember();
         if (old.equals(id)) {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
         }
@@ -305,6 +313,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
     }
 
     private LocalGroup localGroup(String group) {
+        parts.requireMember();
         return parts.table().require(group);
     }
 

@@ -31,6 +31,7 @@ final class BackupCall {
     private final long deadline;
 
     BackupCall(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
+        parts.requireMember();
         this.parts = parts;
         this.loop = loop;
         this.timeout = timeout;

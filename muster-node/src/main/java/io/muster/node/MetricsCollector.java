@@ -33,6 +33,7 @@ final class MetricsCollector {
         this.parts = parts;
         this.gauges = gauges(transport, context.failureDetector());
         gauges.putAll(network.gauges());
+        gauges.put("muster_clients_connected", context.clients()::count);
         KeyBudget keys = parts.counters().keyBudget();
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())

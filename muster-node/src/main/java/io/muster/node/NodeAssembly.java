@@ -111,7 +111,7 @@ public final class NodeAssembly {
             this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalog));
         }
         this.environment = environment;
-        this.storageProvider = storageProvider;
+        this.storageProvider = config.client() ? Storage.STANDARD : storageProvider;
         this.random = environment.random();
         this.network = new NodeNetwork(config, schema, environment, random, peers, container);
         this.events = new EventHub(environment, container);
@@ -178,6 +178,9 @@ public final class NodeAssembly {
      * {@link StartingNode}, which completes the startup later.
      */
     public RunningNode start() {
+        if (config.client()) {
+            return startClient();
+        }
         Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
         ClusterId found = NodeStorage.cluster(config, environment, storageProvider);
@@ -216,6 +219,15 @@ public final class NodeAssembly {
                     transport ->
                             new AutoRepair(config, damage, data, cluster, transport, network.discovery(transport)));
         }
+    }
+
+    /** Starts a client, which learns its cluster from the first member that it reaches. Its calls wait for that. */
+    private RunningNode startClient() {
+        if (createsGroups()) {
+            throw new DeploymentRejectedException(List.of("MUSTER-0651 muster.role: a client cannot call groups that"
+                    + " are created at run time. Register no kinds of groups on it, or run this node as a learner"));
+        }
+        return form(NodeStorage.Origin.joining(ClusterId.UNKNOWN), node -> {});
     }
 
     /**
@@ -281,7 +293,12 @@ public final class NodeAssembly {
     RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
         NodeStorage storage = NodeStorage.open(
-                config, origin, ids.values(), GroupIds.placed(ids, config), environment, storageProvider);
+                config,
+                origin,
+                ids.values(),
+                config.client() ? Set.of() : GroupIds.placed(ids, config),
+                environment,
+                storageProvider);
         try {
             StagedBackup.discardUnused(config);
             new OrphanedGroups(storage, ids.values(), createsGroups())
@@ -295,7 +312,7 @@ public final class NodeAssembly {
             Transport transport = network.open(
                     storage.cluster(),
                     givenUp,
-                    peerAdmission,
+                    config.client() ? peerAdmission.asClient() : peerAdmission,
                     metadata.current().incarnation());
             try {
                 return wiring.wire(storage, ids, transport, peerAdmission, metadata, first);

@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.MusterConfig;
+import io.muster.ServiceException;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.StatusView;
@@ -54,6 +55,16 @@ record NodeComponents(
     /** Returns all running groups by name. */
     Map<String, LocalGroup> groups() {
         return table.all();
+    }
+
+    /** Refuses an operation of administration on a client. */
+    void requireMember() {
+        if (config.client()) {
+            throw new ServiceException(
+                    "MUSTER-0654",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + config.node().id() + "' is a client, and administers nothing: call a member");
+        }
     }
 
     boolean isAbandoned(LocalGroup group) {

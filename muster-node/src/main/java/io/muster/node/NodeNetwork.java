@@ -6,6 +6,7 @@ import io.muster.Preset;
 import io.muster.apply.Envelope;
 import io.muster.auth.JwtException;
 import io.muster.auth.PeerAuthentication;
+import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.discovery.DiscoverySource;
 import io.muster.node.env.ContainerContext;
@@ -169,7 +170,8 @@ final class NodeNetwork {
                 LinkBounds.DEFAULT.outboxBytes(),
                 limits.connections(),
                 LinkBounds.DEFAULT.greeting(),
-                LinkBounds.DEFAULT.greetingPerAddress());
+                LinkBounds.DEFAULT.greetingPerAddress(),
+                config.get(ClusterKeys.CLIENTS_MAX));
         // Allows one extra handshake timeout for the authenticator on each side.
         Duration handshake = limits.handshakeTimeout().multipliedBy(authentication == null ? 1 : 3);
         LinkTiming timing = LinkTiming.of(

@@ -4,6 +4,7 @@ import io.muster.ClusterEvent;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
+import io.muster.ServiceException;
 import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
@@ -13,6 +14,7 @@ import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.env.TickClock;
+import io.muster.node.groups.ClientDirectory;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
@@ -20,6 +22,7 @@ import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.LeaderBalancer;
 import io.muster.node.peer.AddressBook;
+import io.muster.node.peer.ConnectedClients;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
@@ -89,6 +92,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private final FailureDetector failureDetector;
     private @Nullable GroupReconciler reconciler;
     private @Nullable ShardDirectory directory;
+    private @Nullable ClientDirectory clientDirectory;
+    private final ConnectedClients clients;
     private final @Nullable LeaderBalancer balancer;
 
     NodeSupervisor(
@@ -103,6 +108,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         this.peerAdmission = context.peerAdmission();
         this.failureDetector = context.failureDetector();
         this.transport = transport;
+        this.clients = context.clients();
         this.addresses = addresses;
         this.discovery = discovery;
         this.health = health;
@@ -124,7 +130,12 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      * Connects the supervisor to the node's components, before the threads start. {@code groups} is null if groups
      * cannot be created at run time.
      */
-    void begin(NodeComponents all, @Nullable GroupReconciler groups, @Nullable ShardDirectory shards) {
+    void begin(
+            NodeComponents all,
+            @Nullable GroupReconciler groups,
+            @Nullable ShardDirectory shards,
+            ClientDirectory forClients) {
+        clientDirectory = forClients;
         directory = shards;
         parts = all;
         reconciler = groups;
@@ -141,8 +152,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private void updateMembers(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
-                        .map(localGroup ->
-                                localGroup.driver().snapshot().status().membership())
+                        .map(localGroup -> config.client()
+                                ? localGroup.driver().placement().report().members()
+                                : localGroup.driver().snapshot().status().membership())
                         .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
         failureDetector.follow(all.knownMembers().members().keySet(), this);
@@ -169,6 +181,11 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (directory != null) {
             directory.tick(now);
         }
+        if (clientDirectory != null) {
+            clientDirectory.tick(now);
+            haltIfClusterReplaced(clientDirectory);
+        }
+
         if (parts != null && balancer != null && !health.isStopping() && balancer.isDue(now)) {
             balancer.check(parts.groups().entrySet().stream()
                     .filter(group -> !group.getKey().startsWith("muster-"))
@@ -187,6 +204,23 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 Map.Entry<String, LocalGroup> next = unchecked.next();
                 checkGroup(next.getKey(), next.getValue(), now);
             }
+        }
+    }
+
+    /**
+     * Halts a client whose members have given way to another cluster, as after a restore. Its sessions, leases and
+     * knowledge of the log would be wrong there.
+     */
+    private void haltIfClusterReplaced(ClientDirectory reports) {
+        String other = peerAdmission.asClient().takeOtherCluster();
+        String evidence = other != null && failureDetector.reached() == 1 ? other : reports.regression();
+        if (evidence != null) {
+            fail(
+                    NodeHealth.Part.NODE,
+                    new ServiceException(
+                            "MUSTER-0653",
+                            ServiceException.Reason.UNAVAILABLE,
+                            evidence + ": the cluster was restored or created anew. Restart this client"));
         }
     }
 
@@ -224,6 +258,12 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             Set<Long> leaders = new TreeSet<>();
             if (parts != null) {
                 parts.staticGroups().forEach(status -> leaders.add(status.leader()));
+                if (config.client()) {
+                    for (LocalGroup group : parts.groups().values()) {
+                        boolean led = parts.view().quorum(group.driver().snapshot(), now);
+                        leaders.add(led ? group.driver().placement().report().leader() : 0);
+                    }
+                }
             }
             addresses.leadersAre(leaders);
             Duration pause = asks
@@ -273,7 +313,15 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
 
     @Override
     public void identified(PeerAddress address, Hello who) {
+        if (config.client()) {
+            peerAdmission.asClient().onIdentified(address, who);
+        }
         addresses.identified(address, who);
+    }
+
+    @Override
+    public void clientChanged(long peer, boolean connected) {
+        clients.changed(peer, connected);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.env.TickClock;
+import io.muster.node.groups.ClientDirectory;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.GroupFactory;
 import io.muster.node.groups.GroupReconciler;
@@ -133,7 +134,7 @@ final class NodeWiring {
                 context, transport, addresses, shared.network.discovery(transport), health, admission, shared.events);
         NodeLoop loop =
                 new NodeLoop(transport, clock, supervisor, config.limits().queue());
-        loop.route(router(context, loop, metadata));
+        RequestRouter router = router(context, loop, metadata);
         NodeThreads threads = threads(supervisor, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
@@ -176,7 +177,7 @@ final class NodeWiring {
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
         ShardDirectory directory = ShardDirectory.open(factory, table, shared.requests, storage);
-        supervisor.begin(parts, reconciler(factory, table, storage), directory);
+        supervisor.begin(parts, reconciler(factory, table, storage), directory, clients(factory, table, router));
         MetricsCollector metrics = new MetricsCollector(parts, transport, context, shared.network);
         RunningNode node =
                 new NodeRuntime(parts, loop, shared.requests, metrics, shared.host, directory, shared.network);
@@ -227,7 +228,16 @@ final class NodeWiring {
                 loop.wakeSignal(),
                 metadata.current().incarnation());
         shared.requests.connect(router);
+        loop.route(router);
         return router;
+    }
+
+    private ClientDirectory clients(GroupFactory factory, GroupTable table, RequestRouter router) {
+        ClientDirectory directory = new ClientDirectory(factory, table);
+        if (config.client()) {
+            router.onNotice(ClientDirectory.TOPIC, directory::receive);
+        }
+        return directory;
     }
 
     private void launch(NodeComponents parts, NodeLoop loop, NodeStorage storage, Runnable first) {
@@ -243,9 +253,12 @@ final class NodeWiring {
         parts.threads().start();
         LOG.log(
                 Level.INFO,
-                () -> "node " + config.node().id() + " of cluster "
-                        + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
-                        + names(knownMembers));
+                () -> config.client()
+                        ? "client " + config.node().id() + " of cluster "
+                                + config.node().clusterName() + " has started"
+                        : "node " + config.node().id() + " of cluster "
+                                + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
+                                + names(knownMembers));
         parts.releases().start();
     }
 

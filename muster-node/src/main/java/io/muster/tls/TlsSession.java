@@ -1,5 +1,6 @@
 package io.muster.tls;
 
+import io.muster.config.ClientIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
@@ -243,6 +244,14 @@ public final class TlsSession {
         unsent = ByteBuffer.allocate(unsent.position() + RECORDS * recordBytes).put(unsent.flip());
     }
 
+    /** Reduces the buffers to one record each, for a connection with little traffic. */
+    public void useSmallBuffers() {
+        received = ByteBuffer.allocate(Math.max(recordBytes, received.remaining()))
+                .put(received)
+                .flip();
+        unsent = ByteBuffer.allocate(Math.max(recordBytes, unsent.position())).put(unsent.flip());
+    }
+
     private void verify(X509Certificate[] chain) throws TlsFailure {
         try {
             security.credentials().verify(chain, expected == null);
@@ -260,7 +269,7 @@ public final class TlsSession {
 
     /** Checks that the peer's certificate allows it to use the node id that it claims. */
     public void checkNodeId(String nodeId) throws TlsFailure {
-        checkName(Objects.requireNonNull(peer)[0], nodeId);
+        checkName(Objects.requireNonNull(peer)[0], ClientIds.nameOf(nodeId));
     }
 
     /**

@@ -28,7 +28,8 @@ final class FrameReader {
         WRONG
     }
 
-    private final MemoryBudget memory;
+    private MemoryBudget memory;
+    private boolean onHeap;
     /** The receive buffer. The unconsumed bytes lie between {@code start} and its position. */
     private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
     /** A duplicate of {@code buffer} with an independent position and limit, used to return frames without copying. */
@@ -81,7 +82,7 @@ final class FrameReader {
         if (buffer.capacity() == STANDARD_BYTES) {
             return;
         }
-        ByteBuffer larger = ByteBuffer.allocateDirect(STANDARD_BYTES);
+        ByteBuffer larger = onHeap ? ByteBuffer.allocate(STANDARD_BYTES) : ByteBuffer.allocateDirect(STANDARD_BYTES);
         larger.put(buffer.flip().position(start));
         buffer = larger;
         view = buffer.duplicate();
@@ -118,7 +119,8 @@ final class FrameReader {
         view.limit(buffer.position()).position(start);
         int total = FrameCodec.frameBytes(view, frameBytesMax);
         if (total > buffer.capacity() && buffer.capacity() < STANDARD_BYTES) {
-            // Only tickets are this long before the handshake, and TLS has authenticated their sender.
+            // Only tickets are this long before the handshake, and TLS has authenticated their sender. The buffer of a
+            // client grows here too.
             establish();
             return incomplete();
         }
@@ -186,5 +188,20 @@ final class FrameReader {
         large = null;
         starved = false;
         release();
+    }
+
+    /** Takes the memory for large frames from the clients' budget, and keeps later buffers on the heap. */
+    void useMemory(MemoryBudget ofClients) {
+        // A frame before the handshake is never large, so nothing is owed to the first budget.
+        memory = ofClients;
+        onHeap = true;
+    }
+
+    /** Returns to the first size if no bytes wait to be parsed. */
+    void trim() {
+        if (buffer.capacity() > INITIAL_BYTES && buffer.position() == 0 && large == null) {
+            buffer = ByteBuffer.allocate(INITIAL_BYTES);
+            view = buffer.duplicate();
+        }
     }
 }

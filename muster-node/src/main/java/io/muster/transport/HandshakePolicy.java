@@ -36,6 +36,11 @@ public interface HandshakePolicy {
         return null;
     }
 
+    /** Returns whether this node is a member that serves clients. A node that is still starting does not. */
+    default boolean admitsClients() {
+        return false;
+    }
+
     /** Called when another node, which need not be a member, connects only to ask for this node's identity. */
     default void onProbe(Hello theirs) {}
 

@@ -1,5 +1,7 @@
 package io.muster.transport;
 
+import io.muster.config.ClientIds;
+import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import io.muster.wire.WireVersion;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,10 @@ final class HandshakeRules {
         Refusal refusal = common(me, theirs);
         if (refusal == null && !theirs.expects().isEmpty() && !theirs.expects().equals(me.nodeId())) {
             return wrongNode(theirs.expects(), me.nodeId());
+        }
+        if (refusal == null && ClientIds.isClient(theirs.nodeId())) {
+            boolean asMember = theirs.lane() == Hello.CONTROL || !theirs.info().equals(HandshakeInfo.NONE);
+            return asMember ? new Refusal(DisconnectReason.BAD_HELLO, "a client cannot act as a member") : null;
         }
         if (refusal == null && theirs.lane() != Hello.PROBE && theirs.key() > me.key()) {
             return new Refusal(
@@ -66,7 +72,8 @@ final class HandshakeRules {
                     "muster.cluster.name is '" + me.clusterName() + "' at '" + me.nodeId() + "' and '"
                             + theirs.clusterName() + "' at '" + theirs.nodeId() + "'");
         }
-        boolean mayLearn = theirs.lane() == Hello.PROBE
+        // A client has no cluster id of its own, and compares those of the members.
+        boolean mayLearn = (theirs.lane() == Hello.PROBE || me.isClient() || ClientIds.isClient(theirs.nodeId()))
                 && (!me.cluster().known() || !theirs.cluster().known());
         if (me.givenUp().contains(theirs.cluster())) {
             return new Refusal(

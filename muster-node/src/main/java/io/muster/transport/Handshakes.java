@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.config.ClientIds;
 import io.muster.tls.TlsFailure;
 import io.muster.wire.FrameException;
 import io.muster.wire.FrameKind;
@@ -94,6 +95,8 @@ final class Handshakes {
             link.refuse(refusal.reason(), refusal.text());
         } else if (theirs.lane() == Hello.PROBE) {
             identify(link, dial, theirs);
+        } else if (dial == null && ClientIds.isClient(theirs.nodeId())) {
+            joinClient(link, theirs);
         } else {
             join(link, theirs);
         }
@@ -110,6 +113,32 @@ final class Handshakes {
             later.accept(receiver -> receiver.onIdentified(address, theirs));
             link.end(DisconnectReason.IDENTIFIED, "is '" + theirs.nodeId() + "'");
         }
+    }
+
+    private void joinClient(Link link, Hello theirs) {
+        String me = table.config.node().nodeId();
+        if (!table.config.policy().admitsClients()) {
+            link.refuse(DisconnectReason.UNKNOWN_MEMBER, "node '" + me + "' has not joined a cluster yet");
+            return;
+        }
+        long key = theirs.key();
+        Link old = table.clients.get(key);
+        if (old != null) {
+            old.end(DisconnectReason.REPLACED, "the client has reconnected");
+        }
+        int max = table.config.bounds().clients();
+        if (table.clients.size() >= max) {
+            link.refuse(
+                    DisconnectReason.TOO_MANY,
+                    "member '" + me + "' takes at most " + max + " clients: raise muster.clients.max");
+            return;
+        }
+        link.send(HelloCodec.encode(own(Hello.BULK, "", theirs), FrameKind.HELLO_OK));
+        table.clients.add(key, link);
+
+        link.establish(new Peer(theirs), Lane.BULK, theirs.frameBytes());
+        table.stats.add(TransportStats.Counter.ESTABLISHED, 1);
+        later.accept(receiver -> receiver.onClient(key, true));
     }
 
     private void join(Link link, Hello theirs) {

@@ -101,4 +101,10 @@ final class KeepAlive {
         }
         frameBytes = 0; // The frame's deadline restarts with its next bytes.
     }
+
+    /** Like {@link #nextCheck}, but rounded up, so that one pass over the connections serves many clients. */
+    long nextSharedCheck(boolean readingPaused) {
+        long step = Math.max(1, pingNanos / 4);
+        return Math.ceilDiv(nextCheck(readingPaused), step) * step;
+    }
 }

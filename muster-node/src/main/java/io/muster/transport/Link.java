@@ -51,6 +51,7 @@ final class Link implements SelectionHandler {
     private State state;
     private boolean magicSeen;
     private boolean dirty;
+
     private boolean paused;
     private int drained;
     /**
@@ -184,8 +185,22 @@ final class Link implements SelectionHandler {
         peerFrameBytes = Math.min(frameBytesOfPeer, table.limits.frameBytes());
         state = State.UP;
         keepAlive.received();
-        reader.establish();
+        if (who.isClient()) {
+            reader.useMemory(table.clients.memory);
+            outbox.keepOnHeap();
+            channel.useSmallBuffers();
+        } else {
+            reader.establish();
+        }
         table.wakeAt(onTimer());
+    }
+
+    boolean ofClient() {
+        return peer != null && peer.isClient();
+    }
+
+    Outbox outbox() {
+        return outbox;
     }
 
     /** Queues an encoded frame, regardless of the send buffer's limit. */
@@ -197,14 +212,6 @@ final class Link implements SelectionHandler {
     /** Returns whether the send buffer has space for a frame of this size. */
     boolean fits(int bytes) {
         return outbox.fits(bytes, table.config.bounds().outboxBytes());
-    }
-
-    /**
-     * Returns the send buffer, with room for a frame of the given size. The caller must check {@link #fits} first, and
-     * call {@link #scheduleFlush()} after writing the frame.
-     */
-    ByteBuffer reserve(int bytes) {
-        return outbox.reserve(bytes);
     }
 
     /**
@@ -261,7 +268,7 @@ final class Link implements SelectionHandler {
 
     private void receive() {
         try {
-            int budget = READ_BYTES_PER_POLL;
+            int budget = ofClient() ? READ_BYTES_PER_POLL / 16 : READ_BYTES_PER_POLL;
             while ((budget > 0 || channel.hasBuffered()) && state != State.CLOSED && !paused) {
                 ByteBuffer space = reader.space();
                 int free = space.remaining();
@@ -348,12 +355,12 @@ final class Link implements SelectionHandler {
         FrameKind kind = FrameCodec.kindOf(frame);
         switch (kind.family()) {
             case HANDSHAKE -> {
-                checkPlace(kind, kind == FrameKind.TICKETS ? channel.carriesTickets() : state == State.GREETING);
+                kind.checkPlace(kind == FrameKind.TICKETS ? channel.carriesTickets() : state == State.GREETING);
                 events.onHello(this, kind, frame);
             }
             case LINK -> ownFrame(kind, frame);
             case MESSAGE, CALL -> {
-                checkPlace(kind, state == State.UP && lane != null && lane.family() == kind.family());
+                kind.checkPlace(state == State.UP && lane != null && lane.family() == kind.family());
                 events.onFrame(this, frame);
             }
         }
@@ -366,18 +373,12 @@ final class Link implements SelectionHandler {
             end(reason == null ? DisconnectReason.CLOSED_BY_PEER : reason, LinkLog.PEER_REASON_PREFIX + goodbye.text());
             return;
         }
-        checkPlace(kind, state == State.UP);
+        kind.checkPlace(state == State.UP);
         long nanos = LinkFrames.nanos(frame, table.limits);
         // A peer that pings and does not read gets no answers beyond the bound.
         if (kind == FrameKind.PING && fits(LinkFrames.PING_BYTES)) {
             LinkFrames.putPong(nanos, outbox.reserve(LinkFrames.PING_BYTES));
             scheduleFlush();
-        }
-    }
-
-    private static void checkPlace(FrameKind kind, boolean allowed) {
-        if (!allowed) {
-            throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not allowed in this state");
         }
     }
 
@@ -431,10 +432,14 @@ final class Link implements SelectionHandler {
             return table.now + LinkTable.FAR_NANOS;
         }
         if (keepAlive.isPingDue() && outbox.isEmpty()) {
+            if (ofClient()) {
+                reader.trim();
+                outbox.trim();
+            }
             LinkFrames.putPing(table.now, outbox.reserve(LinkFrames.PING_BYTES));
             scheduleFlush();
         }
-        return keepAlive.nextCheck(paused);
+        return ofClient() ? keepAlive.nextSharedCheck(paused) : keepAlive.nextCheck(paused);
     }
 
     /** Closes this connection, after sending the reason to the peer if that is possible. */

@@ -11,9 +11,16 @@ import io.muster.wire.FrameLimits;
  * @param connections connections in all; default 1000
  * @param greeting accepted connections before the end of their handshake; default 64
  * @param greetingPerAddress the same from one address; default 16
+ * @param clients connected clients, which do not count as {@code connections}
  */
 public record LinkBounds(
-        int frameBytes, int entryBytes, int outboxBytes, int connections, int greeting, int greetingPerAddress) {
+        int frameBytes,
+        int entryBytes,
+        int outboxBytes,
+        int connections,
+        int greeting,
+        int greetingPerAddress,
+        int clients) {
     /** The default limits on frame sizes, buffered bytes and the number of connections. */
     public static final LinkBounds DEFAULT =
             new LinkBounds(FrameLimits.FRAME_BYTES_MAX, 8 << 20, 16 << 20, 1000, 64, 16);
@@ -30,6 +37,12 @@ public record LinkBounds(
                     + greeting + " greetingPerAddress=" + greetingPerAddress);
         }
         var unused = new FrameLimits(frameBytes, entryBytes, 0);
+    }
+
+    /** Creates limits that admit the default number of clients. */
+    public LinkBounds(
+            int frameBytes, int entryBytes, int outboxBytes, int connections, int greeting, int greetingPerAddress) {
+        this(frameBytes, entryBytes, outboxBytes, connections, greeting, greetingPerAddress, 1000);
     }
 
     /**

@@ -191,4 +191,11 @@ final class LinkChannel implements WritableByteChannel {
         key.cancel();
         socket.close();
     }
+
+    /** Reduces the buffers of TLS to one record each. */
+    void useSmallBuffers() {
+        if (tls != null) {
+            tls.useSmallBuffers();
+        }
+    }
 }

@@ -66,6 +66,12 @@ final class LinkLog {
         write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
     }
 
+    /** Logs the end of a client's connection. Clients come and go, so only an unusual end is a warning. */
+    void clientEnded(String who, DisconnectReason reason, String text, long now) {
+        Level level = level(reason) == Level.WARNING ? Level.WARNING : Level.DEBUG;
+        write(level, reason.label(), reason + ", connection with " + who + ": " + text, "a client", now);
+    }
+
     private static Level level(DisconnectReason reason) {
         return switch (reason) {
             case REPLACED, IDENTIFIED -> Level.DEBUG;

@@ -23,6 +23,7 @@ final class LinkTable {
     final TransportConfig config;
     final TransportStats stats;
     final MemoryBudget memory;
+    final ClientLinks clients;
     /**
      * The limits that received frames are checked against. They include this node's Raft term, to reject implausibly
      * high terms, and are replaced when it changes.
@@ -55,6 +56,7 @@ final class LinkTable {
         this.stats = stats;
         this.limits = config.bounds().frames();
         this.memory = new MemoryBudget(Math.max(FrameLimits.FRAME_BYTES_MAX, limits.frameBytes()));
+        this.clients = new ClientLinks(limits.frameBytes());
         this.now = now;
         this.resumedAt = now - 1;
         this.wakeAt = now + FAR_NANOS;
@@ -71,7 +73,7 @@ final class LinkTable {
     }
 
     int size() {
-        return links.size();
+        return links.size() - clients.size();
     }
 
     /** Returns a copy of the list of connections, so that the caller can close connections while iterating. */

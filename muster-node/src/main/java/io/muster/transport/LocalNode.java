@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.config.ClientIds;
 import io.muster.wire.ClusterId;
 import io.muster.wire.NodeKey;
 import java.util.List;
@@ -33,5 +34,10 @@ public record LocalNode(
     /** Returns the 64-bit hash of this node's id; see {@link NodeKey}. */
     public long key() {
         return NodeKey.of(nodeId);
+    }
+
+    /** Returns whether this node is a client, which only dials. */
+    public boolean isClient() {
+        return ClientIds.isClient(nodeId);
     }
 }

@@ -42,7 +42,10 @@ public final class NioTransport implements Transport {
     private final @Nullable TicketExchange tickets;
     private final Dialler dialler;
     private final Selector selector;
-    private final Acceptor acceptor;
+    private final @Nullable Acceptor acceptor;
+    /** The lane that shows whether a peer is alive. */
+    private final Lane vital;
+
     private final LinkLog log;
     private final long ownKey;
     /**
@@ -64,7 +67,8 @@ public final class NioTransport implements Transport {
         this.nanoClock = nanoClock;
         this.ownKey = config.node().key();
         this.table = new LinkTable(config, stats, nanoClock.getAsLong(), this::wakeup);
-        this.peers = new PeerTable(ownKey);
+        this.peers = new PeerTable(ownKey, config.node().isClient());
+        this.vital = config.node().isClient() ? Lane.BULK : Lane.CONTROL;
         this.log = new LinkLog(config.node().nodeId());
         this.handshakes = new Handshakes(table, peers, log, pendingEvents::add);
         PeerAuthentication authentication = config.authentication();
@@ -74,7 +78,8 @@ public final class NioTransport implements Transport {
         this.selector = sockets.selector();
         LinkEvents events = new EventRouter();
         this.dialler = new Dialler(table, events, selector, new Dialler.Lookups(resolver, this::resolved), random, log);
-        this.acceptor = new Acceptor(table, events, selector, sockets.listener(), log);
+        ServerSocketChannel listener = sockets.listener();
+        this.acceptor = listener == null ? null : new Acceptor(table, events, selector, listener, log);
     }
 
     /**
@@ -94,7 +99,7 @@ public final class NioTransport implements Transport {
      */
     public static NioTransport open(
             TransportConfig config, LongSupplier nanoClock, RandomGenerator random, Resolver resolver) {
-        ServerSocketChannel listener = Acceptor.bind(config.host(), config.port());
+        ServerSocketChannel listener = config.node().isClient() ? null : Acceptor.bind(config.host(), config.port());
         Selector selector = null;
         try {
             selector = Selector.open();
@@ -107,7 +112,7 @@ public final class NioTransport implements Transport {
         }
     }
 
-    private record Sockets(Selector selector, ServerSocketChannel listener) {}
+    private record Sockets(Selector selector, @Nullable ServerSocketChannel listener) {}
 
     private static void close(@Nullable Closeable socket, IOException because) {
         try {
@@ -119,9 +124,9 @@ public final class NioTransport implements Transport {
         }
     }
 
-    /** Returns the bound port, which the system has chosen if the configured one is 0. */
+    /** Returns the bound port, which the system has chosen if the configured one is 0. A client has none. */
     public int port() {
-        return acceptor.port();
+        return acceptor == null ? 0 : acceptor.port();
     }
 
     /** Returns this transport's counters of messages, bytes and connections. Any thread may read them. */
@@ -203,7 +208,9 @@ public final class NioTransport implements Transport {
         if (tickets != null) {
             table.wakeAt(tickets.onTimer());
         }
-        table.wakeAt(acceptor.onTimer());
+        if (acceptor != null) {
+            table.wakeAt(acceptor.onTimer());
+        }
         for (Dial dial : peers.dials()) {
             table.wakeAt(dialler.step(dial));
         }
@@ -230,7 +237,7 @@ public final class NioTransport implements Transport {
         if (link == null) {
             return false;
         }
-        FrameCodec.encode(message, link.reserve(bytes));
+        FrameCodec.encode(message, link.outbox().reserve(bytes));
         link.scheduleFlush();
         stats.add(TransportStats.Counter.MESSAGES_OUT, 1);
         return true;
@@ -244,8 +251,12 @@ public final class NioTransport implements Transport {
         if (link == null) {
             return false;
         }
-        FrameCodec.encode(call, link.reserve(bytes));
+        int before = link.outbox().grownBytes();
+        FrameCodec.encode(call, link.outbox().reserve(bytes));
         link.scheduleFlush();
+        if (link.ofClient()) {
+            table.clients.grown(link.outbox().grownBytes() - before);
+        }
         stats.add(TransportStats.Counter.CALLS_OUT, 1);
         return true;
     }
@@ -276,18 +287,18 @@ public final class NioTransport implements Transport {
 
     private @Nullable Link up(long key, Lane lane) {
         Peer peer = peers.get(key);
-        Link link = peer == null ? null : peer.link(lane);
+        Link link = peer != null ? peer.link(lane) : lane == Lane.BULK ? table.clients.get(key) : null;
         return link != null && link.isUp() ? link : null;
     }
 
     @Override
     public boolean connected(long peer) {
-        return up(peer, Lane.CONTROL) != null;
+        return up(peer, vital) != null;
     }
 
     @Override
     public long silenceNanos(long peer) {
-        Link link = up(peer, Lane.CONTROL);
+        Link link = up(peer, vital);
         return link == null
                 ? Long.MAX_VALUE
                 : Math.max(0, nanoClock.getAsLong() - link.keepAlive().receivedAt());
@@ -340,7 +351,9 @@ public final class NioTransport implements Transport {
         }
         pendingEvents.clear();
         try {
-            acceptor.close();
+            if (acceptor != null) {
+                acceptor.close();
+            }
             selector.close();
         } catch (IOException e) {
             stats.add(TransportStats.Counter.CLOSE_FAILURES, 1);
@@ -407,6 +420,13 @@ public final class NioTransport implements Transport {
             Dial dial = link.dial();
             // A goodbye can halt this node, so it is trusted only after the peer's tickets were accepted.
             boolean trusted = tickets == null || tickets.end(link);
+            if (link.ofClient() && peer != null) {
+                if (table.clients.remove(peer.key(), link)) {
+                    pendingEvents.add(target -> target.onClient(peer.key(), false));
+                }
+                log.clientEnded(peer.nodeId(), reason, text, table.now);
+                return;
+            }
             if (trusted && text.startsWith(LinkLog.PEER_REASON_PREFIX) && (peer != null || dial != null)) {
                 long key = peer != null
                         ? peer.key()
@@ -426,7 +446,7 @@ public final class NioTransport implements Transport {
                 return;
             }
             if (dial != null && dial.link == link) {
-                if (reason.isPersistent()) {
+                if (reason.isPersistent() || (vital == Lane.BULK && reason == DisconnectReason.TOO_MANY)) {
                     table.config.policy().onRefusal(dial.address(), reason, text);
                 }
                 dialler.failed(dial, reason);

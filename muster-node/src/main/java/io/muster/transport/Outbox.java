@@ -28,11 +28,14 @@ final class Outbox {
      */
     private static final int SHRINK_AFTER_FLUSHES = 64;
 
+    private static final int HEAP_WRITE_BYTES = 256 << 10;
+
     private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
     /** The index of the first buffered byte that has not been written to the socket. */
     private int sent;
 
     private int smallFlushes;
+    private boolean onHeap;
 
     int pending() {
         return buffer.position() - sent;
@@ -62,7 +65,7 @@ final class Outbox {
                 buffer.compact();
             } else {
                 int doubled = (int) Math.min(Integer.MAX_VALUE - 8, buffer.capacity() * 2L);
-                ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(STANDARD_BYTES, Math.max(needed, doubled)));
+                ByteBuffer larger = allocate(Math.max(STANDARD_BYTES, Math.max(needed, doubled)));
                 larger.put(buffer.flip().position(sent));
                 buffer = larger;
             }
@@ -78,7 +81,8 @@ final class Outbox {
     /** Writes as many pending bytes as the channel accepts in one call, and returns their number. */
     int writeTo(WritableByteChannel channel) throws IOException {
         int end = buffer.position();
-        buffer.limit(end).position(sent);
+        // The JDK copies all that remains of a heap buffer for each write.
+        buffer.limit(onHeap ? Math.min(end, sent + HEAP_WRITE_BYTES) : end).position(sent);
         int written;
         try {
             written = channel.write(buffer);
@@ -91,9 +95,31 @@ final class Outbox {
             buffer.clear();
             smallFlushes = end > RETAINED_BYTES_MAX ? 0 : smallFlushes + 1;
             if (buffer.capacity() > RETAINED_BYTES_MAX && smallFlushes >= SHRINK_AFTER_FLUSHES) {
-                buffer = ByteBuffer.allocateDirect(STANDARD_BYTES);
+                buffer = allocate(STANDARD_BYTES);
             }
         }
         return written;
+    }
+
+    private ByteBuffer allocate(int bytes) {
+        return onHeap ? ByteBuffer.allocate(bytes) : ByteBuffer.allocateDirect(bytes);
+    }
+
+    /** Makes later buffers heap buffers, which suit a connection that often grows and releases them. */
+    void keepOnHeap() {
+        onHeap = true;
+    }
+
+    /** Returns by how many bytes the buffer exceeds its first size. */
+    int grownBytes() {
+        return buffer.capacity() - INITIAL_BYTES;
+    }
+
+    /** Returns to the first size if nothing waits to be written. */
+    void trim() {
+        if (isEmpty() && grownBytes() > 0) {
+            buffer = ByteBuffer.allocate(INITIAL_BYTES);
+            sent = 0;
+        }
     }
 }

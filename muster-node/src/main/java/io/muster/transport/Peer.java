@@ -1,11 +1,13 @@
 package io.muster.transport;
 
+import io.muster.wire.Hello;
 import org.jspecify.annotations.Nullable;
 
 /** Another member's address and its two lanes. It outlives the individual links. */
 final class Peer {
     private final String nodeId;
     private final long key;
+    private final boolean client;
     private final @Nullable Dial control;
     private final @Nullable Dial bulk;
     private @Nullable Link controlLink;
@@ -19,12 +21,27 @@ final class Peer {
      * Creates a peer that has no connections yet.
      *
      * @param dials true if the local node opens the connections to this peer, false if it accepts them
+     * @param raft false if either node is a client, which needs no lane for Raft messages
      */
-    Peer(PeerAddress address, boolean dials) {
+    Peer(PeerAddress address, boolean dials, boolean raft) {
         this.nodeId = address.nodeId();
         this.key = address.key();
-        this.control = dials ? new Dial(address, Lane.CONTROL.code()) : null;
+        this.client = false;
+        this.control = dials && raft ? new Dial(address, Lane.CONTROL.code()) : null;
         this.bulk = dials ? new Dial(address, Lane.BULK.code()) : null;
+    }
+
+    /** Creates a client of this member, which has no address. */
+    Peer(Hello client) {
+        this.nodeId = client.nodeId();
+        this.key = client.key();
+        this.client = true;
+        this.control = null;
+        this.bulk = null;
+    }
+
+    boolean isClient() {
+        return client;
     }
 
     String nodeId() {

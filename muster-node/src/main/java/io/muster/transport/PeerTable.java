@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** The transport's peers by node key, and the addresses whose node is not yet known. */
 final class PeerTable {
     private final long ownKey;
+    private final boolean client;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private final Map<PeerAddress, Dial> probes = new LinkedHashMap<>();
     private List<Dial> dials = List.of();
 
-    PeerTable(long ownKey) {
+    PeerTable(long ownKey, boolean client) {
         this.ownKey = ownKey;
+        this.client = client;
     }
 
     @Nullable
@@ -42,7 +44,7 @@ final class PeerTable {
                 probes.compute(address, (a, dial) -> dial == null || dial.finished ? new Dial(a, Hello.PROBE) : dial);
             } else if (address.key() != ownKey && keys.add(address.key())) {
                 // The side with the smaller key dials, so that two nodes never make four connections.
-                peers.computeIfAbsent(address.key(), key -> new Peer(address, ownKey < key))
+                peers.computeIfAbsent(address.key(), key -> new Peer(address, client || ownKey < key, !client))
                         .move(address);
             }
         }

@@ -2,6 +2,7 @@ package io.muster.transport;
 
 import io.muster.auth.PeerAuthentication;
 import io.muster.auth.TicketHolder;
+import io.muster.config.ClientIds;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Refused;
 import io.muster.spi.PeerAuthenticator.Verdict;
@@ -116,7 +117,9 @@ final class TicketExchange {
     void checkHello(Link link, Hello hello) {
         State state = Objects.requireNonNull(states.get(link));
         require(state.passed, "a hello before the tickets were accepted");
-        require(state.peer == null || state.peer.nodeId().equals(hello.nodeId()), "the tickets are of another node");
+        require(
+                state.peer == null || state.peer.nodeId().equals(ClientIds.nameOf(hello.nodeId())),
+                "the tickets are of another node");
     }
 
     private static void require(boolean condition, String problem) {

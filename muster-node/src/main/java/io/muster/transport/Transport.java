@@ -97,6 +97,12 @@ public interface Transport extends AutoCloseable {
         default void onCallsDisconnected(long peer, DisconnectReason reason) {}
 
         /**
+         * Called when a client has connected or disconnected. Its calls arrive between the two, through {@link
+         * #onCall}.
+         */
+        default void onClient(long peer, boolean connected) {}
+
+        /**
          * Called when a node identifies itself at a peer address that was configured without a node id. The transport
          * does not connect to it as a peer until the peer list is updated with that id.
          *

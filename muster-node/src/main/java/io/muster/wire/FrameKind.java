@@ -224,4 +224,11 @@ public enum FrameKind {
     byte type(int position) {
         return (byte) types.charAt(position);
     }
+
+    /** Throws a {@link FrameException} unless the state of a connection allows a frame of this kind. */
+    public void checkPlace(boolean allowed) {
+        if (!allowed) {
+            throw new FrameException(FrameException.Reason.MISPLACED_KIND, this + " is not allowed in this state");
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.muster.testing;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
+import io.muster.config.ClientIds;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.host.PlainMachine;
 import io.muster.testing.sim.SimDisk;
@@ -79,7 +80,7 @@ public final class SimNodes implements AutoCloseable {
 
     private SimNode machine(String id) {
         return world.nodes().stream()
-                .filter(node -> node.name().equals(id))
+                .filter(node -> node.name().equals(ClientIds.nameOf(id)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown node '" + id + "'; the nodes are " + ids()));
     }
@@ -105,7 +106,7 @@ public final class SimNodes implements AutoCloseable {
      * @throws IllegalStateException if it is not running
      */
     public MusterNode node(String id) {
-        MusterNode node = started.get(id);
+        MusterNode node = started.get(ClientIds.nameOf(id));
         if (!isRunning(id) || node == null) {
             throw new IllegalStateException(id + " is not running: restart it first");
         }
@@ -162,7 +163,7 @@ public final class SimNodes implements AutoCloseable {
         keys.putAll(recovery.keys());
         MusterNode node =
                 PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : initialVoters, keys, groups.apply(id));
-        started.put(id, node);
+        started.put(ClientIds.nameOf(id), node);
         onStart.accept(node);
     }
 

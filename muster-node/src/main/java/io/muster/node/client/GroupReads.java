@@ -374,7 +374,12 @@ public final class GroupReads {
         Reading<T> reading = new Reading<>(options, seen, query);
         return LockedSection.start(environment, () -> {
             CompletableFuture<T> result = new CompletableFuture<>();
-            start(reading, result);
+            ReadRouter remote = router;
+            if (remote != null && remote.isAlwaysRemote()) {
+                remote.async(() -> read(options, seen, query), result);
+            } else {
+                start(reading, result);
+            }
             return result;
         });
     }

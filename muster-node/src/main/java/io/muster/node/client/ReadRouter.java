@@ -13,6 +13,9 @@ public interface ReadRouter {
     /** Returns whether a read should not try the local state first. */
     boolean isRemote();
 
+    /** Returns whether this node never serves the state, as on a client. */
+    boolean isAlwaysRemote();
+
     /**
      * Runs a read on a replica, or on this node once it is one.
      *

@@ -77,6 +77,9 @@ public final class Readiness {
     @Nullable
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
         Reason reason = ofNode();
+        if (context.config().client()) {
+            return reason == null ? ofClient(seen, quorum) : reason;
+        }
         if (seen.remote() != null) {
             Reason restoring = ofRemote(seen.remote(), state, now);
             return reason == null ? restoring : reason;
@@ -166,6 +169,19 @@ public final class Readiness {
                 && report.leader() != 0
                 && report.members().electorate().voters().size() < FAULT_TOLERANT_VOTERS
                 && now - shortSince.computeIfAbsent(state, shard -> now) < REPLACEMENT_WAIT.toNanos();
+    }
+
+    private @Nullable Reason ofClient(PublishedStatus seen, boolean quorum) {
+        Electorate electorate = seen.members().electorate();
+        if (electorate.voters().size() == 0) {
+            return new Reason(
+                    "MUSTER-0102",
+                    "no member has reported a leader of this group to this client; check muster.peers, and that the"
+                            + " members run this group"
+                            + context.peerAdmission().rejections());
+        }
+        boolean reached = quorum && !electorate.blockedBy(voter -> !context.alive(voter));
+        return reached || config.readiness() == MusterConfig.Readiness.MEMBER ? null : noQuorum(electorate);
     }
 
     private @Nullable Reason ofNode() {

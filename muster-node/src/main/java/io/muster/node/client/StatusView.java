@@ -70,7 +70,7 @@ public final class StatusView {
     }
 
     /** Returns the nanoseconds since the leader of the current term was last known to be in contact with a quorum. */
-    private long contactNanos(Status status, long now) {
+    public long contactNanos(Status status, long now) {
         return age(status.quorumContact(), now);
     }
 
@@ -100,7 +100,8 @@ public final class StatusView {
     String leader(PublishedStatus seen, long now) {
         LeaderReport remote = seen.remote();
         if (remote != null) {
-            return failureDetector.alive(remote.leader()) ? context.nameOf(remote.leader()) : null;
+            boolean current = !config.client() || quorum(seen, now);
+            return current && failureDetector.alive(remote.leader()) ? context.nameOf(remote.leader()) : null;
         }
         long leader = seen.status().leader();
         boolean sure = leader == self ? leadingTerm(seen, now) > 0 : quorum(seen, now);
@@ -117,12 +118,16 @@ public final class StatusView {
 
     /** Returns whether a node is a member of the group and is currently reachable from this node. */
     public boolean reached(PublishedStatus seen, long key) {
-        return seen.status().membership().member(key) != null && failureDetector.alive(key);
+        return membership(seen).member(key) != null && failureDetector.alive(key);
+    }
+
+    private Membership membership(PublishedStatus seen) {
+        return config.client() ? seen.members() : seen.status().membership();
     }
 
     /** Returns the reachable members, including this node if it is a member. */
     List<Member> inContact(PublishedStatus seen, long now) {
-        return members(seen.status(), seen.status().membership(), now).stream()
+        return members(seen.status(), membership(seen), now).stream()
                 .filter(member -> member.state() != Member.State.UNREACHABLE)
                 .toList();
     }
@@ -171,7 +176,7 @@ public final class StatusView {
     public ClusterStatus status(
             String group, PublishedStatus seen, GroupStateMachine state, GroupStateMachine.Digest digest, long now) {
         Status status = seen.status();
-        long contact = contactNanos(status, now);
+        long contact = config.client() ? age(seen.quorumContact(), now) : contactNanos(status, now);
         // A halted node is not the leader, even if its last published status says so.
         boolean out = node.failure() != null;
         LeaderReport remote = seen.remote();
@@ -184,10 +189,10 @@ public final class StatusView {
                 config.node().clusterName(),
                 group,
                 phase(seen),
-                remote == null ? role : "REMOTE",
+                remote == null ? role : config.client() ? "CLIENT" : "REMOTE",
                 remote == null ? status.term() : remote.commit().term(),
                 remote == null ? leader : leader(seen, now),
-                members(status, remote == null ? status.membership() : remote.members(), now),
+                members(status, seen.members(), now),
                 Math.max(status.commit(), digest.index()),
                 digest.index(),
                 Math.max(status.durable(), digest.index()),

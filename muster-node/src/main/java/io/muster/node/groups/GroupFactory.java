@@ -83,11 +83,11 @@ public record GroupFactory(
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state =
                 stateless ? new WitnessState(name) : replicaState(unique, id, handler, waiting, restored);
-        if (!stateless) {
+        if (!stateless && !config().client()) {
             open(name, id, state, restored.terms().last());
         }
         AtomicReference<@Nullable GroupDriver> made = new AtomicReference<>();
-        if (!stateless && environment.comparesReplicas()) {
+        if (!stateless && !config().client() && environment.comparesReplicas()) {
             state.compareWithPeers(divergenceContext(name, id, handler, restored, made));
         }
         long replayed = restored.terms().lastIndex();
@@ -110,7 +110,9 @@ public record GroupFactory(
                 clock.spreadTicks(id < 0 ? 0 : declared));
         GroupDriver driver = new GroupDriver(groupContext, loop);
         made.set(driver);
-        if (id > 0 && GroupIds.isPlaced(name, config())) {
+        if (config().client()) {
+            driver.placement().neverHere();
+        } else if (id > 0 && GroupIds.isPlaced(name, config())) {
             state.rememberInitial();
             driver.placement().enable();
         }
@@ -150,7 +152,7 @@ public record GroupFactory(
 
     private GroupStateMachine replicaState(
             String name, int id, CommandHandler handler, Watches waiting, Restored restored) {
-        ApplicationCode code = id > 0 ? ApplicationCode.of(handler) : null;
+        ApplicationCode code = id > 0 && !config().client() ? ApplicationCode.of(handler) : null;
         if (code == null) {
             return new GroupStateMachine(name, handler, waiting.notices());
         }

@@ -75,7 +75,8 @@ public final class ShardDirectory {
         table.staticGroups().values().forEach(group -> group.driver()
                 .placement()
                 .floor(floors.floor(group.driver().id())));
-        return table.commonGroups().size() == table.staticGroups().size()
+        return node.config().client()
+                        || table.commonGroups().size() == table.staticGroups().size()
                 ? null
                 : new ShardDirectory(node, table, requests, storage, floors);
     }

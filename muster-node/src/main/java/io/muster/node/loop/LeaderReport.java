@@ -11,10 +11,15 @@ import io.muster.raft.Status;
  * @param commit the last committed entry, which belongs to the leader's term
  * @param members the shard's newest configuration
  * @param settled whether that configuration is committed and not joint
+ * @param quorumContact on a client, the tick at which the leader last heard from its quorum; otherwise negative
  */
-public record LeaderReport(long leader, EntryId commit, Membership members, boolean settled) {
+public record LeaderReport(long leader, EntryId commit, Membership members, boolean settled, long quorumContact) {
     /** An empty report, which means that this node does not know the Raft group's leader and members yet. */
     public static final LeaderReport NONE = new LeaderReport(0, EntryId.ZERO, Membership.NONE, false);
+
+    public LeaderReport(long leader, EntryId commit, Membership members, boolean settled) {
+        this(leader, commit, members, settled, -1);
+    }
 
     /**
      * Creates the message in which a shard's leader tells all nodes who leads the shard and who its members are. {@code

@@ -67,6 +67,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         record CallsUp(long peer) implements Arrival {}
 
         record CallsDown(long peer) implements Arrival {}
+
+        record Client(long peer, boolean connected) implements Arrival {}
     }
 
     /**
@@ -91,6 +93,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
         /** Called when a peer asks for this node's wall-clock time or reports its own. */
         default void clockReceived(long peer, DirectCall.Clock call) {}
+
+        /** Called when a client has connected or disconnected, in order with its calls. */
+        default void clientChanged(long peer, boolean connected) {}
 
         /** Halts the node, for example because a replica has found a broken invariant. */
         void halt(String reason);
@@ -268,6 +273,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
                     groups.forEach(group -> group.onPeerChange(new Input.PeerUnreachable(peer)));
                 }
             }
+            case Arrival.Client(long peer, boolean connected) -> supervisor.clientChanged(peer, connected);
             case Arrival.CallsUp(long peer) -> groups.forEach(group -> group.callsConnected(peer));
             case Arrival.CallsDown(long peer) -> {
                 groups.forEach(group -> group.callsDisconnected(peer));
@@ -361,6 +367,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     @Override
     public void onCallsDisconnected(long peer, DisconnectReason reason) {
         arrived.add(new Arrival.CallsDown(peer));
+    }
+
+    @Override
+    public void onClient(long peer, boolean connected) {
+        arrived.add(new Arrival.Client(peer, connected));
     }
 
     @Override

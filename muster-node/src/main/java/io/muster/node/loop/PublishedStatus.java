@@ -1,5 +1,6 @@
 package io.muster.node.loop;
 
+import io.muster.raft.Membership;
 import io.muster.raft.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public record PublishedStatus(
         int proposals,
         long quorumContact,
         @Nullable LeaderReport remote) {
+    /** Returns the group's members, as this node's log or else the group's leader names them. */
+    public Membership members() {
+        return remote == null ? status.membership() : remote.members();
+    }
+
     /**
      * Returns a copy of this status in which the last contact with a quorum is no later than {@code tick}.
      *

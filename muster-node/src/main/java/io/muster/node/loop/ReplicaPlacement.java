@@ -53,6 +53,12 @@ public final class ReplicaPlacement {
         coordinator.keepMembers();
     }
 
+    /** Marks this node as a client, which never holds a replica. Called before the loop starts. */
+    public void neverHere() {
+        enable();
+        holds = false;
+    }
+
     /** Returns whether the group is replicated on selected nodes only. Thread-safe. */
     public boolean placed() {
         return placed;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StatusPublisher {
     private final GroupContext group;
     private final LeadershipTracker leadership;
+
     private final String self;
     private final long recoveredAt;
     private final MembershipEvents membershipEvents;
@@ -21,12 +22,21 @@ final class StatusPublisher {
     private boolean quorum;
 
     StatusPublisher(GroupContext group, LeadershipTracker leadership, Status initial, long recoveredAt) {
+
         this.recoveredAt = recoveredAt;
         this.group = group;
         this.leadership = leadership;
+
         this.self = group.node().config().node().id();
         this.membershipEvents = new MembershipEvents(group.name(), self, initial.membership());
-        this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1, null);
+        this.published = new PublishedStatus(
+                initial,
+                0,
+                false,
+                ApplyLag.Seen.NOTHING,
+                0,
+                -1,
+                group.node().config().client() ? LeaderReport.NONE : null);
     }
 
     /** Returns the group's Raft status as the event loop last made it visible to other threads. Thread-safe. */
@@ -71,13 +81,15 @@ final class StatusPublisher {
         }
         // The last contact of a quiescent group lies in the future. Once the group wakes, contact lasted until now.
         long contact = Math.max(Math.min(published.quorumContact(), tick), status.quorumContact());
+        contact = remote == null ? contact : Math.max(contact, remote.quorumContact());
         published =
                 new PublishedStatus(status, leadership.acquiredTerm(), recovered, behind, proposals, contact, remote);
     }
 
     /** Publishes an event if the group has gained or lost a leader with a quorum. */
     void onQuorum(boolean has, long tick) {
-        if (has == quorum || published.remote() != null) {
+        if (has == quorum
+                || (published.remote() != null && !group.node().config().client())) {
             return;
         }
         quorum = has;

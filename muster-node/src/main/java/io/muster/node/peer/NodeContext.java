@@ -34,6 +34,7 @@ public final class NodeContext implements NodePorts {
     private final NodeHealth health;
     private final NodeMetrics metrics;
     private final PeerAdmission peerAdmission;
+    private final ConnectedClients clients = new ConnectedClients();
 
     public NodeContext(
             MusterConfig config,
@@ -63,7 +64,16 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public UUID cluster() {
-        return cluster;
+        if (!config.client()) {
+            return cluster;
+        }
+        ClusterId met = peerAdmission.asClient().cluster();
+        return new UUID(met.high(), met.low());
+    }
+
+    @Override
+    public ConnectedClients clients() {
+        return clients;
     }
 
     @Override

@@ -80,6 +80,11 @@ public interface NodePorts {
 
     NodeMetrics metrics();
 
+    /** Returns the clients that are connected to this member. */
+    default ConnectedClients clients() {
+        return new ConnectedClients();
+    }
+
     /**
      * Returns the nanoseconds that are added to the timeout after which a silent peer counts as unreachable. A node
      * with very many groups waits longer, because notifying every group of an unreachable peer is costly.

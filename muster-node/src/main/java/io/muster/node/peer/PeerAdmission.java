@@ -1,6 +1,7 @@
 package io.muster.node.peer;
 
 import io.muster.MusterConfig;
+import io.muster.config.ClientIds;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
@@ -44,6 +45,7 @@ public final class PeerAdmission implements HandshakePolicy {
     private final JoinRequests joinRequests;
     private final LocalIdentity identity;
     private final ClockGuard clockGuard;
+    private final ClientAdmission asClient = new ClientAdmission(this);
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private long warnedAt;
@@ -93,7 +95,8 @@ public final class PeerAdmission implements HandshakePolicy {
                 Math.max(
                         own.readmissionVersion(),
                         logs.confirmsDirectory(self, own.directoryId()) ? logs.membershipVersion(self) : 0),
-                theirs != null && logs.member(theirs.key()) != null,
+                theirs != null
+                        && (ClientIds.isClient(theirs.nodeId()) ? admitsClients() : logs.member(theirs.key()) != null),
                 isProbeReply ? limitToHandshakeSize(addresses.get()) : List.of(),
                 isProbeReply ? logs.voters(self) : 0,
                 config.membership().witness(),
@@ -123,7 +126,7 @@ public final class PeerAdmission implements HandshakePolicy {
                     ? HandshakeInfo.Admission.AGAIN
                     : votes ? HandshakeInfo.Admission.VOTER_ANEW : HandshakeInfo.Admission.LEARNER_ANEW;
         }
-        if (logs.knowsAllStaticGroups()) {
+        if (logs.knowsAllStaticGroups() || config.client()) {
             return HandshakeInfo.Admission.NOTHING;
         }
         return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
@@ -332,6 +335,16 @@ public final class PeerAdmission implements HandshakePolicy {
         identity.tick(now, logs);
         peerRegistry.tick(now, logs);
         clockGuard.tick();
+    }
+
+    @Override
+    public boolean admitsClients() {
+        return logs.knowsAnyGroup();
+    }
+
+    /** Returns the policy that a client uses instead of this one. */
+    public ClientAdmission asClient() {
+        return asClient;
     }
 
     public ClockGuard clockGuard() {

@@ -2,6 +2,7 @@ package io.muster.node.release;
 
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
+import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.SnapshotMarks;
 import io.muster.raft.SnapshotMark;
 import java.time.Duration;
@@ -32,20 +33,37 @@ final class ReleaseRequests {
 
     private final Map<Integer, ReleasedGroup> groups;
     private final boolean enabled;
-    private final ReplicaReads reads = new ReplicaReads();
+    private final Map<Integer, LocalGroup> readable;
+    private final ReplicaReads reads;
 
-    ReleaseRequests(Map<Integer, ReleasedGroup> groups, boolean enabled) {
+    /** The {@code readable} groups are all those of the application, also without releases. */
+    ReleaseRequests(
+            Map<Integer, ReleasedGroup> groups,
+            Map<Integer, LocalGroup> readable,
+            ReplicaReads reads,
+            boolean enabled) {
+        this.readable = readable;
+        this.reads = reads;
         this.groups = groups;
         this.enabled = enabled;
     }
 
     static CompletableFuture<byte[]> send(
+            RemoteGroup group, String node, int operation, Duration timeout, Consumer<Packer> arguments) {
+        return group.requests().send(node, TOPIC, encode(group.id(), operation, arguments), timeout);
+    }
+
+    private static CompletableFuture<byte[]> send(
             ReleasedGroup group, String node, int operation, Duration timeout, Consumer<Packer> arguments) {
+        return group.requests().send(node, TOPIC, encode(group.id(), operation, arguments), timeout);
+    }
+
+    private static byte[] encode(int group, int operation, Consumer<Packer> arguments) {
         Packer out = new Packer();
         out.integer(operation);
-        out.integer(group.id());
+        out.integer(group);
         arguments.accept(out);
-        return group.requests().send(node, TOPIC, out.toByteArray(), timeout);
+        return out.toByteArray();
     }
 
     static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, Duration timeout) {
@@ -70,7 +88,12 @@ final class ReleaseRequests {
     CompletableFuture<byte[]> answer(byte[] request) {
         Unpacker in = new Unpacker(request);
         int operation = in.integer(RELEASE, REST);
-        ReleasedGroup group = groups.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
+        int id = in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        LocalGroup local = readable.get(id);
+        if (local != null && operation >= READ) {
+            return operation == READ ? reads.read(local, in) : CompletableFuture.completedFuture(reads.rest(in));
+        }
+        ReleasedGroup group = groups.get(id);
         if (group == null) {
             throw new IllegalArgumentException("this node has no such group with releases");
         }
@@ -80,12 +103,10 @@ final class ReleaseRequests {
                 out.integer(enabled ? group.own() : 0);
                 yield CompletableFuture.completedFuture(out.toByteArray());
             }
-            case SNAPSHOT ->
+            default ->
                 group.snapshotIndex() >= in.integer() || !group.view().replica()
                         ? CompletableFuture.completedFuture(newest(group))
                         : group.takeSnapshot().thenApply(stored -> newest(group));
-            case READ -> reads.read(group, in);
-            default -> CompletableFuture.completedFuture(reads.rest(group, in));
         };
     }
 

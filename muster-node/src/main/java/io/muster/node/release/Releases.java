@@ -56,20 +56,31 @@ public final class Releases {
         long process = storage.metadata().metadata().incarnation()
                 ^ storage.metadata().metadata().directoryId();
         Map<Integer, ReleasedGroup> byId = new TreeMap<>();
+        Map<Integer, LocalGroup> readable = new TreeMap<>();
         groups.forEach((name, local) -> {
+            if (!name.startsWith("muster-") && node.config().client()) {
+                RemoteGroup remote = new ClientGroup(local, node, requests, host, health);
+                local.handle().reads().routeWith(new StandbyReads(remote, this::hasEnded));
+            } else if (!name.startsWith("muster-") && !local.state().none()) {
+                readable.put(local.driver().id(), local);
+            }
             if (local.state() instanceof ReleasedState state) {
                 int id = local.driver().id();
                 ReleaseTasks tasks =
                         new ReleaseTasks(id, state, loop.applier(id), storage.snapshots(), chunkBytes(node.config()));
                 ReleasedGroup group = new ReleasedGroup(local, tasks, node, loop, requests, host);
                 byId.put(id, group);
+                readable.put(id, local);
                 agents.put(name, connect(group, process));
             }
         });
-        if (!byId.isEmpty()) {
-            requests.serve(ReleaseRequests.TOPIC, new ReleaseRequests(byId, enabled)::answer);
+        if (!readable.isEmpty()) {
+            ReplicaReads reads = new ReplicaReads(host, node.config());
+            requests.serve(ReleaseRequests.TOPIC, new ReleaseRequests(byId, readable, reads, enabled)::answer);
         }
-        advise(groups, node.config());
+        if (!node.config().client()) {
+            advise(groups, node.config());
+        }
     }
 
     private static int chunkBytes(MusterConfig config) {
@@ -82,7 +93,10 @@ public final class Releases {
         StopRecord record = StopRecord.recover(storage.files(), group, directoryId.getAsLong());
         ReleaseAgent agent = new ReleaseAgent(group, enabled, process, record, () -> health.isStopping() || hasEnded());
         group.state().observe(agent, group.node().self(), process);
-        group.local().handle().reads().routeWith(new StandbyReads(group, agent.health(), this::hasEnded));
+        group.local()
+                .handle()
+                .reads()
+                .routeWith(new StandbyReads(new StandbyGroup(group, agent.health()), this::hasEnded));
         group.local().driver().coordinator().placement().avoid(key -> {
             ReleaseLedger ledger = group.view().ledger();
             return ledger.active() != 0 && ledger.releaseOf(key) != ledger.active();

@@ -1,13 +1,18 @@
 package io.muster.node.release;
 
 import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.Requests;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
+import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.NoLocalStateException;
+import io.muster.node.state.StateCopies;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
+import io.muster.release.ApplicationCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,8 +23,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the reads of standbys on this replica. An answer that exceeds a response is kept until the standby has fetched
- * the rest. Thread-safe.
+ * Runs the reads of standbys and clients on this replica. An answer that exceeds a response is kept until the caller
+ * has fetched the rest. Thread-safe.
  *
  * <pre>
  * read    str level, int staleness ms, int timeout ms, int seen index, bin query; an empty query asks for the state
@@ -67,8 +72,15 @@ final class ReplicaReads {
     // Guarded by this.
     private final Map<Long, Kept> kept = new HashMap<>();
     private long handles;
+    private final Host host;
+    private final int partBytes;
 
-    CompletableFuture<byte[]> read(ReleasedGroup group, Unpacker in) {
+    ReplicaReads(Host host, MusterConfig config) {
+        this.host = host;
+        this.partBytes = Math.min(PART_BYTES, config.limits().frameSize() / 2);
+    }
+
+    CompletableFuture<byte[]> read(LocalGroup group, Unpacker in) {
         Consistency level = Consistency.valueOf(in.string());
         Duration staleness = Duration.ofMillis(in.integer());
         Duration timeout = Duration.ofMillis(in.integer());
@@ -77,7 +89,7 @@ final class ReplicaReads {
         long seen = in.integer();
         byte[] query = in.binary();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        group.host().start("muster-read", () -> {
+        host.start("muster-read", () -> {
             try {
                 answer.complete(answer(group, options, seen, query));
             } catch (RuntimeException e) {
@@ -87,17 +99,16 @@ final class ReplicaReads {
         return answer;
     }
 
-    private byte[] answer(ReleasedGroup group, ReadOptions options, long seen, byte[] query) {
+    private byte[] answer(LocalGroup group, ReadOptions options, long seen, byte[] query) {
         try {
-            Result result = group.local()
-                    .handle()
+            Result result = group.handle()
                     .reads()
                     .readLocally(
                             options,
                             seen,
                             () -> new Result(
-                                    group.state().applied(), group.tasks().logMillis(), run(group, query)));
-            return encode(group, result);
+                                    group.state().applied(), StateCopies.logMillis(group.state()), run(group, query)));
+            return encode(result);
         } catch (Declined e) {
             return refusal(e.outcome, e);
         } catch (SessionTokenException e) {
@@ -107,18 +118,19 @@ final class ReplicaReads {
         }
     }
 
-    private static byte[] run(ReleasedGroup group, byte[] query) {
+    private static byte[] run(LocalGroup group, byte[] query) {
         if (query.length == 0) {
             return copy(group);
         }
-        byte[] result = group.state().release().code().query(query);
+        ApplicationCode code = ApplicationCode.of(group.state().handler());
+        byte[] result = code == null ? null : code.query(query);
         if (result == null) {
             throw new Declined(UNKNOWN_QUERY, "");
         }
         return result;
     }
 
-    private static byte[] copy(ReleasedGroup group) {
+    private static byte[] copy(LocalGroup group) {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
@@ -143,20 +155,16 @@ final class ReplicaReads {
         return out.toByteArray();
     }
 
-    private byte[] encode(ReleasedGroup group, Result result) {
-        int part = partBytes(group);
+    private byte[] encode(Result result) {
+        int part = partBytes;
         Packer out = new Packer();
         out.integer(ANSWERED);
         out.integer(result.index);
         out.integer(result.millis);
-        out.integer(result.bytes.length > part ? keep(result.bytes, group.now()) : 0);
+        out.integer(result.bytes.length > part ? keep(result.bytes, host.nanoTime()) : 0);
         out.integer(result.bytes.length);
         out.binary(result.bytes, 0, Math.min(part, result.bytes.length));
         return out.toByteArray();
-    }
-
-    private static int partBytes(ReleasedGroup group) {
-        return Math.min(PART_BYTES, group.node().config().limits().frameSize() / 2);
     }
 
     private synchronized long keep(byte[] bytes, long now) {
@@ -170,14 +178,14 @@ final class ReplicaReads {
         return handles;
     }
 
-    synchronized byte[] rest(ReleasedGroup group, Unpacker in) {
+    synchronized byte[] rest(Unpacker in) {
         long handle = in.integer();
         Kept answer = kept.get(handle);
         if (answer == null) {
             throw new IllegalStateException("the answer is no longer kept");
         }
         int offset = in.integer(0, answer.bytes.length);
-        int end = Math.min(answer.bytes.length, offset + partBytes(group));
+        int end = Math.min(answer.bytes.length, offset + partBytes);
         if (end == answer.bytes.length) {
             kept.remove(handle);
         }

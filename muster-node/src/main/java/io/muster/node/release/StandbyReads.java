@@ -1,14 +1,11 @@
 package io.muster.node.release;
 
 import io.muster.CallInterruptedException;
-import io.muster.ClusterStatus.Phase;
-import io.muster.NotReadyException;
 import io.muster.Requests;
 import io.muster.codec.Unpacker;
 import io.muster.node.call.LockedSection;
 import io.muster.node.client.ReadRouter;
 import io.muster.node.state.NoLocalStateException;
-import io.muster.node.state.ReleaseView;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.release.PortableQuery;
@@ -26,12 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads of a standby to a replica, which runs them with the active release's code. A read that cannot be
- * sent, or that this code lacks, runs here on a copy of the state. Thread-safe.
+ * Sends the reads of a standby or a client to a replica, which runs them with the active release's code. A read that
+ * cannot be sent, or that this code lacks, runs here on a copy of the state. Thread-safe.
  *
  * @param ended tells whether the node has stopped or halted
  */
-record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier ended) implements ReadRouter {
+record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRouter {
 
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final byte[] STATE = {};
@@ -51,24 +48,31 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
 
     @Override
     public boolean isRemote() {
-        return !group.view().replica();
+        return !group.isReplica();
+    }
+
+    @Override
+    public boolean isAlwaysRemote() {
+        return group instanceof ClientGroup;
     }
 
     @Override
     public <T extends @Nullable Object> T read(
             ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local) {
-        LockedSection.forbid("a read of a group on standby");
-        long deadline = group.now() + options.timeout().toNanos();
-        String reason = "no node of the active release can be reached";
+        LockedSection.forbid("a read through another node");
+        long deadline = group.host().nanoTime() + options.timeout().toNanos();
+        String reason = isAlwaysRemote() ? "no member can be reached" : "no node of the active release can be reached";
         try {
-            for (int attempt = 0; !ended.getAsBoolean() && (attempt == 0 || deadline - group.now() > 0); attempt++) {
-                ReleaseView view = group.view();
-                List<Long> replicas = group.replicas(view);
+            for (int attempt = 0;
+                    !ended.getAsBoolean()
+                            && (attempt == 0 || deadline - group.host().nanoTime() > 0);
+                    attempt++) {
+                List<String> replicas = group.replicas();
                 try {
-                    if (view.replica()) {
+                    if (group.isReplica()) {
                         return local.get();
                     } else if (!replicas.isEmpty()) {
-                        String node = ReleasedGroup.nameOf(view, replicas.get(attempt % replicas.size()));
+                        String node = replicas.get(attempt % replicas.size());
                         return new Call(node, options, seen, deadline).run(query, onIndex);
                     }
                 } catch (NoLocalStateException e) {
@@ -82,10 +86,7 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
             Thread.currentThread().interrupt();
             throw new CallInterruptedException("a read", null);
         }
-        throw new NotReadyException(
-                Phase.RUNNING,
-                Objects.requireNonNullElse(health.waitsFor(group.view()), "MUSTER-0610 " + reason),
-                null);
+        throw group.unanswered(options, seen, reason);
     }
 
     @Override
@@ -128,7 +129,7 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
             Answer copy = Objects.requireNonNull(ask(STATE));
             boolean[] loaded = {false};
             try {
-                return group.tasks().readCopy(copy.bytes, copy.index, copy.millis, left().toNanos(), () -> {
+                return group.readCopy(copy.bytes, copy.index, copy.millis, left().toNanos(), () -> {
                     loaded[0] = true;
                     onIndex.accept(copy.index);
                     return query.get();
@@ -136,13 +137,13 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
             } catch (UncheckedIOException e) {
                 throw loaded[0]
                         ? e
-                        : cannotRun("this release cannot load it: "
+                        : group.cannotRun("this release cannot load it: "
                                 + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
 
         private Duration left() {
-            return Duration.ofMillis(Math.max(1, (deadline - group.now()) / 1_000_000));
+            return Duration.ofMillis(Math.max(1, (deadline - group.host().nanoTime()) / 1_000_000));
         }
 
         /** Returns the replica's answer, or null if the active release does not know the query. */
@@ -158,7 +159,7 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
             return switch (in.integer(0, Integer.MAX_VALUE)) {
                 case ReplicaReads.ANSWERED -> new Answer(in.integer(), in.integer(), whole(in));
                 case ReplicaReads.UNKNOWN_QUERY -> null;
-                case ReplicaReads.REFUSED -> throw cannotRun(in.string());
+                case ReplicaReads.REFUSED -> throw group.cannotRun(in.string());
                 case ReplicaReads.INVALID_TOKEN ->
                     throw new SessionTokenException("position " + seen + " lies ahead of all that is committed");
                 default -> throw new Unanswered("replica '" + node + "' says: " + in.string());
@@ -186,14 +187,6 @@ record StandbyReads(ReleasedGroup group, ReleaseHealth health, BooleanSupplier e
                 throw new Unanswered("replica '" + node + "' has not answered: "
                         + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
-        }
-
-        private NotReadyException cannotRun(String why) {
-            return new NotReadyException(
-                    Phase.RUNNING,
-                    "MUSTER-0610 this node is on standby, and the active release cannot run this read. It would need a"
-                            + " copy of the state, but " + why + ". Call it when this node's release is active",
-                    null);
         }
     }
 }

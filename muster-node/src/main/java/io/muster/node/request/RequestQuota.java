@@ -13,6 +13,15 @@ final class RequestQuota {
     private record Usage(int requests, long bytes) {}
 
     private final Map<Long, Usage> used = new HashMap<>();
+    private final int requestsMax;
+
+    RequestQuota() {
+        this(Requests.OPEN_MAX);
+    }
+
+    RequestQuota(int requestsMax) {
+        this.requestsMax = requestsMax;
+    }
 
     /**
      * Reserves capacity for one request. Returns false if the peer's open requests would exceed the limit on their
@@ -20,7 +29,7 @@ final class RequestQuota {
      */
     synchronized boolean acquire(long peer, int bytes) {
         Usage usage = used.getOrDefault(peer, new Usage(0, 0));
-        if (usage.requests >= Requests.OPEN_MAX || usage.bytes + bytes > BYTES_MAX) {
+        if (usage.requests >= requestsMax || usage.bytes + bytes > BYTES_MAX) {
             return false;
         }
         used.put(peer, new Usage(usage.requests + 1, usage.bytes + bytes));

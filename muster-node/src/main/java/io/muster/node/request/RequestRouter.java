@@ -19,6 +19,7 @@ import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestRouter {
     private static final int TASKS_MAX = 1 << 20;
     private static final int FAILURE_CHARS_MAX = 512;
+    private static final int CLIENT_REQUESTS_MAX = 20_000;
 
     private static final class Task extends Mailbox.Item {
         final Runnable work;
@@ -61,17 +64,22 @@ public final class RequestRouter {
             long id, long deadline, long peer, int bytes, String node, String topic, CallFuture<byte[]> result)
             implements Open {}
 
-    private record Received(long id, long deadline, long peer, int bytes, long token) implements Open {}
+    private record Received(long id, long deadline, long peer, int bytes, long token, boolean ofClient)
+            implements Open {}
 
     private final NodePorts node;
     private final NodeRequests api;
     private final NodeEnvironment environment;
     private final Mailbox<Task> tasks;
     private final long origin;
+    private final boolean client;
     private final AtomicLong ids;
     private final MemberProbes probes;
     private final RequestQuota outgoing = new RequestQuota();
     private final RequestQuota incoming = new RequestQuota();
+    // One quota for all clients together, under the key 0.
+    private final RequestQuota ofClients = new RequestQuota(CLIENT_REQUESTS_MAX);
+    private final Map<String, BiConsumer<Long, byte[]>> notices = new HashMap<>();
     private final Map<Long, Sent> sent = new LinkedHashMap<>();
     private final TreeSet<Open> deadlines =
             new TreeSet<>(Comparator.comparingLong(Open::deadline).thenComparingLong(Open::id));
@@ -89,6 +97,7 @@ public final class RequestRouter {
         this.environment = environment;
         this.tasks = new Mailbox<>(Task.class, TASKS_MAX, loop);
         this.origin = environment.nanoTime();
+        this.client = node.config().client();
         this.ids = new AtomicLong(incarnation ^ origin);
         this.probes = new MemberProbes(
                 node.config().get(ClusterKeys.MEMBERS_PROBE_INTERVAL),
@@ -152,7 +161,30 @@ public final class RequestRouter {
 
     private boolean acceptsRequests(long peer) {
         HandshakeInfo handshake = node.peerAdmission().peerRegistry().of(peer);
-        return handshake != null && handshake.requests();
+        return handshake == null ? node.clients().contains(peer) : handshake.requests();
+    }
+
+    /** Registers the receiver of a topic whose requests need no response. It runs on the event loop. */
+    public void onNotice(String topic, BiConsumer<Long, byte[]> receiver) {
+        notices.put(topic, receiver);
+    }
+
+    private boolean acquire(long peer, int bytes, boolean ofClient) {
+        if (!incoming.acquire(peer, bytes)) {
+            return false;
+        }
+        if (ofClient && !ofClients.acquire(0, bytes)) {
+            incoming.release(peer, bytes);
+            return false;
+        }
+        return true;
+    }
+
+    private void release(Received open) {
+        incoming.release(open.peer, open.bytes);
+        if (open.ofClient) {
+            ofClients.release(0, open.bytes);
+        }
     }
 
     /**
@@ -162,7 +194,11 @@ public final class RequestRouter {
     public void onRequest(long peer, DirectCall.Request request) {
         Function<byte[], CompletableFuture<byte[]>> handler = api.handler(request.topic());
         int bytes = request.payload().size() - request.topicBytes();
-        if (request.topic().equals(WriteParents.TOPIC)) {
+        BiConsumer<Long, byte[]> notice = notices.get(request.topic());
+        boolean ofClient = node.clients().contains(peer);
+        if (notice != null) {
+            notice.accept(peer, request.body());
+        } else if (request.topic().equals(WriteParents.TOPIC)) {
             // Recorded on this thread, so that it precedes the write that follows on the connection.
             if (node.metrics().telemetry().tracesWrites()) {
                 node.metrics().telemetry().parents().receive(request.body());
@@ -172,10 +208,11 @@ public final class RequestRouter {
             respond(peer, new Response(request.token(), valid ? Response.OK : Response.FAILED, Payload.EMPTY));
         } else if (handler == null) {
             respond(peer, new Response(request.token(), Response.NOT_SERVED, Payload.EMPTY));
-        } else if (!incoming.acquire(peer, bytes)) {
+        } else if (!acquire(peer, bytes, ofClient)) {
             respond(peer, new Response(request.token(), Response.OVERLOADED, Payload.EMPTY));
         } else {
-            Received open = new Received(ids.incrementAndGet(), deadline(request), peer, bytes, request.token());
+            Received open =
+                    new Received(ids.incrementAndGet(), deadline(request), peer, bytes, request.token(), ofClient);
             deadlines.add(open);
             Runnable task = () -> call(handler, request.body(), open);
             if (environment.hasSystemThreads() && isOwnWork(request.topic())) {
@@ -234,7 +271,7 @@ public final class RequestRouter {
 
     private void finish(Received open, Response response) {
         if (deadlines.remove(open)) {
-            incoming.release(open.peer, open.bytes);
+            release(open);
             if (!respond(open.peer, response)) {
                 respond(open.peer, failed(open.token, "the connection has no space for the result"));
             }
@@ -284,11 +321,14 @@ public final class RequestRouter {
     /** Runs the tasks that other threads have queued, and ends the requests whose deadline has passed. */
     public void poll(long nowNanos) {
         tasks.drain(task -> task.work.run());
-        probes.poll(nowNanos - origin);
+        if (!client) {
+            // A member would keep the labels of every client that it has met.
+            probes.poll(nowNanos - origin);
+        }
         while (!deadlines.isEmpty() && deadlines.first().deadline() <= nowNanos - origin) {
             switch (deadlines.removeFirst()) {
                 case Sent open -> fail(open, Reason.NO_RESPONSE, "no response within the timeout");
-                case Received open -> incoming.release(open.peer, open.bytes);
+                case Received open -> release(open);
             }
         }
     }

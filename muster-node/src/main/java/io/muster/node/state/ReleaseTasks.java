@@ -1,6 +1,5 @@
 package io.muster.node.state;
 
-import io.muster.CallInterruptedException;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
 import io.muster.duty.Mailbox;
@@ -14,7 +13,6 @@ import io.muster.release.Switch;
 import io.muster.release.Trial;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -166,41 +164,6 @@ public record ReleaseTasks(
      */
     public <T extends @Nullable Object> T readCopy(
             byte[] copy, long index, long millis, long nanos, Supplier<T> query) {
-        try {
-            if (!state.lock().lockWrite(nanos)) {
-                throw new NoLocalStateException();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
-        }
-        LockedSection section = LockedSection.enter();
-        try {
-            if (!state.tracker().isHandlerFree()) {
-                throw new NoLocalStateException();
-            }
-            load(copy, index, millis);
-            return query.get();
-        } finally {
-            state.lock().unlockWrite();
-            section.leave();
-        }
-    }
-
-    private void load(byte[] copy, long index, long millis) {
-        try {
-            state.release()
-                    .code()
-                    .adopt(
-                            () -> state.handler().load(new ByteArrayInputStream(copy)),
-                            state.state().sibling().migrationContext(index, millis));
-        } catch (IOException | RuntimeException e) {
-            throw new UncheckedIOException(new IOException(e.getMessage(), e));
-        }
-    }
-
-    /** Returns the log time of the state. Call only inside a query. */
-    public long logMillis() {
-        return state.state().logMillis();
+        return new StateCopies(state, () -> state.tracker().isHandlerFree()).read(copy, index, millis, nanos, query);
     }
 }

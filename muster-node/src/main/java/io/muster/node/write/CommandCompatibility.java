@@ -12,9 +12,11 @@ import io.muster.node.call.WriteGate;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
+import io.muster.release.ApplicationBuild;
 import io.muster.spi.CommandHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public final class CommandCompatibility {
 
     private final NodePorts node;
     private final CommandHandler handler;
+    private final Set<Integer> known;
     private final BulkCompatibility bulk;
     private final WriteGate gate;
     private final @Nullable MemberSchemas schemas;
@@ -54,6 +57,7 @@ public final class CommandCompatibility {
         this.gate = gate;
         this.node = node;
         this.handler = handler;
+        this.known = handler.commands();
         this.bulk = bulk;
     }
 
@@ -86,6 +90,35 @@ public final class CommandCompatibility {
                 }
             }
             return schemas == null ? null : schemas.refusal(id, envelope);
+        } catch (RuntimeException e) {
+            // Malformed commands are rejected elsewhere.
+            return null;
+        }
+    }
+
+    /**
+     * Returns the exception that refuses a client's write because this leader's build cannot apply all of it, or null.
+     * Members compare their builds when they connect, but a client may run any build.
+     */
+    @Nullable
+    MusterException refusalOfClient(Payload envelope) {
+        if (gate.hasActiveRelease()) {
+            // The replicas decode strictly, and skip what the active release does not know.
+            return null;
+        }
+        ApplicationBuild build = ApplicationBuild.of(handler);
+        try {
+            for (byte[] command : Envelope.commands(envelope.toArray())) {
+                int number = handler.number(command);
+                String unknown = build == null ? null : build.commands().unknownPart(command);
+                if (unknown == null && number != 0 && !known.isEmpty() && !known.contains(number)) {
+                    unknown = handler.describe(command);
+                }
+                if (unknown != null) {
+                    return lacks(node.config().node().id(), unknown, null);
+                }
+            }
+            return null;
         } catch (RuntimeException e) {
             // Malformed commands are rejected elsewhere.
             return null;

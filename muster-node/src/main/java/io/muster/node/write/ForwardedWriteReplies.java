@@ -92,6 +92,11 @@ public final class ForwardedWriteReplies {
             return true;
         }
         MusterException refusal = refusal(propose, now);
+        if (refusal == null
+                && propose.entryKind() == EntryKind.COMMAND.code()
+                && node.clients().contains(call.peer())) {
+            refusal = versions.refusalOfClient(propose.payload());
+        }
         if (refusal != null) {
             reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(refusal)));
         }

@@ -33,7 +33,10 @@ public final class PlainMachine {
             Map<String, String> properties,
             Map<String, CommandHandler> groups) {
         Map<String, String> keys = MachineKeys.of(world, node, properties);
-        if (node.index() >= initialVoters) {
+        if ("client".equals(keys.get("muster.role"))) {
+            // The id must follow from the seed.
+            keys.put("muster.node.id", node.name() + "~" + node.incarnation());
+        } else if (node.index() >= initialVoters) {
             keys.put("muster.bootstrap.join", "true");
         } else {
             keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, initialVoters)));

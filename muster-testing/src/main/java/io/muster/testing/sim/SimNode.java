@@ -29,6 +29,7 @@ public final class SimNode {
     private final SimClock clock;
     private final SimReplicas replicas = new SimReplicas(this);
     private int incarnation;
+    private long processKey;
     private boolean starting;
     private boolean stopping;
     private @Nullable SimRun run;
@@ -41,6 +42,7 @@ public final class SimNode {
         this.index = index;
         this.states = states;
         this.key = NodeKey.of(name());
+        this.processKey = key;
         this.random = world.random();
         this.disk = new SimDisk(world.random(), world.counts(), this::pass);
         this.clock = new SimClock(world.scheduler());
@@ -83,7 +85,8 @@ public final class SimNode {
         return slowness.pausedUntil() > world.scheduler().now();
     }
 
-    int incarnation() {
+    /** Returns a number that differs for each process on this machine. */
+    public int incarnation() {
         return incarnation;
     }
 
@@ -457,5 +460,14 @@ public final class SimNode {
     public String toString() {
         return name() + (running() ? " runs " : " down ") + status() + " durable "
                 + replicas.get(0).journal().durableState();
+    }
+
+    /** Returns the key of the latest process on this machine. It differs from {@link #key} only for a client. */
+    long processKey() {
+        return processKey;
+    }
+
+    void processKey(long ofProcess) {
+        processKey = ofProcess;
     }
 }

@@ -48,6 +48,8 @@ final class SimTransport implements Transport {
     private final SimNode node;
     private final SimPort port;
     private final boolean[][] up;
+    // The key of the peer on each machine. A client has a new one in each process.
+    private final long[] keys;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private @Nullable Receiver waiting;
     private FrameLimits limits = FrameLimits.DEFAULT;
@@ -58,6 +60,8 @@ final class SimTransport implements Transport {
         this.config = config;
         this.node = run.node();
         this.port = new SimPort(node);
+        this.keys = node.world().nodes().stream().mapToLong(SimNode::key).toArray();
+        node.processKey(config.node().key());
         this.up = new boolean[SimNetwork.LANES][node.world().nodes().size()];
     }
 
@@ -67,6 +71,9 @@ final class SimTransport implements Transport {
      * data directory to detect that the directory was replaced.
      */
     boolean admits(SimTransport other) {
+        if (other.config.node().isClient()) {
+            return !config.node().isClient() && config.policy().admitsClients();
+        }
         if (!known.contains(other.node.key())) {
             // Unknown nodes are rejected.
             return false;
@@ -114,7 +121,9 @@ final class SimTransport implements Transport {
                     .filter(other -> other.name().equals(address.host()) && answers(other))
                     .map(SimNode::run)
                     .map(current -> current == null ? null : current.connections())
-                    .filter(connections -> connections != null && !connections.closed)
+                    .filter(connections -> connections != null
+                            && !connections.closed
+                            && !connections.config.node().isClient())
                     .findFirst()
                     .orElse(null);
             if (there == null) {
@@ -181,7 +190,7 @@ final class SimTransport implements Transport {
         if (!up[frame.lane][frame.from]) {
             return;
         }
-        long from = node.world().node(frame.from).key();
+        long from = keys[frame.from];
         if (frame.lane == SimNetwork.CONTROL) {
             receiver.onMessage(Frames.message(frame.bytes, from, node.key(), limits));
         } else {
@@ -190,8 +199,18 @@ final class SimTransport implements Transport {
     }
 
     private void deliver(Event.Connection change, Receiver receiver) {
-        long peer = node.world().node(change.peer).key();
         boolean control = change.lane == SimNetwork.CONTROL;
+        SimNode other = node.world().node(change.peer);
+        if (keys[change.peer] != other.key() || other.processKey() != other.key()) {
+            deliverOfClient(change, receiver);
+            return;
+        }
+        long peer = other.key();
+        if (control && config.node().isClient()) {
+            // A client has no lane for Raft messages. The simulated one only shows whether the member is alive.
+            up[change.lane][change.peer] = change.made;
+            return;
+        }
         if (up[change.lane][change.peer]) {
             DisconnectReason reason = change.made ? DisconnectReason.REPLACED : DisconnectReason.CLOSED_BY_PEER;
             if (control) {
@@ -208,6 +227,19 @@ final class SimTransport implements Transport {
         }
     }
 
+    private void deliverOfClient(Event.Connection change, Receiver receiver) {
+        if (change.lane == SimNetwork.BULK) {
+            if (up[change.lane][change.peer]) {
+                receiver.onClient(keys[change.peer], false);
+            }
+            up[change.lane][change.peer] = change.made;
+            if (change.made) {
+                keys[change.peer] = node.world().node(change.peer).processKey();
+                receiver.onClient(keys[change.peer], true);
+            }
+        }
+    }
+
     @Override
     public boolean send(Message message) {
         int to = node.world().indexOf(message.to());
@@ -221,8 +253,8 @@ final class SimTransport implements Transport {
 
     @Override
     public boolean send(long peer, Call call) {
-        int to = node.world().indexOf(peer);
-        if (!up[SimNetwork.BULK][to]) {
+        int to = indexOf(peer);
+        if (to < 0 || !up[SimNetwork.BULK][to]) {
             return false;
         }
         if (!(call instanceof DirectCall)) {
@@ -237,7 +269,17 @@ final class SimTransport implements Transport {
 
     @Override
     public boolean connected(long peer) {
-        return up[SimNetwork.CONTROL][node.world().indexOf(peer)];
+        int index = indexOf(peer);
+        return index >= 0 && up[SimNetwork.CONTROL][index];
+    }
+
+    /** Returns the index of a peer's machine, or -1 for a client whose process has ended. */
+    private int indexOf(long peer) {
+        int index = keys.length - 1;
+        while (index >= 0 && keys[index] != peer) {
+            index--;
+        }
+        return index;
     }
 
     @Override

@@ -60,11 +60,18 @@ final class JournalCluster implements AutoCloseable {
     private int longest;
 
     JournalCluster(long seed, int nodes, int padding, Map<String, String> properties, String... witnesses) {
+        this(seed, nodes, nodes, padding, properties, witnesses);
+    }
+
+    /** Starts the founders. The other machines start with {@link #startClient}, or join when they are restarted. */
+    JournalCluster(
+            long seed, int nodes, int founders, int padding, Map<String, String> properties, String... witnesses) {
         for (String id : witnesses) {
             keys.put(id, Map.of("muster.role", "witness"));
         }
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(nodes)
+                .founders(founders)
                 .property("muster.release", "auto")
                 .property("muster.election-timeout", "1s")
                 .property("muster.heartbeat-interval", "200ms")
@@ -109,6 +116,12 @@ final class JournalCluster implements AutoCloseable {
             deploy(id, build);
             await(id + " to be ready", () -> isReady(id));
         }
+    }
+
+    /** Starts a new client process on a machine. */
+    void startClient(String id, Build build) {
+        configure(id, Map.of("muster.role", "client"));
+        deploy(id, build);
     }
 
     List<String> running() {

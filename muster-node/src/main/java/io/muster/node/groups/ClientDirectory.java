@@ -1,0 +1,160 @@
+package io.muster.node.groups;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.loop.LeaderReport;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.raft.EntryId;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.wire.DirectCall;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells clients who leads each group. A member sends the {@link LeaderReport}s of the groups that it leads with a
+ * quorum to all its clients, after a change and three times in an election timeout. The message is not answered.
+ *
+ * <pre>
+ * message  int count, then that many bin configurations; int count, then that many reports
+ * report   int group, int commit index, int term, int number of its configuration, int ms since the quorum answered
+ * </pre>
+ */
+@ConfinedTo("loop")
+public final class ClientDirectory {
+    /** The topic of the message. */
+    public static final String TOPIC = "muster.clients.leaders";
+
+    private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
+
+    private record Led(LeaderReport report, long contactNanos) {}
+
+    /** A period in which only outdated reports of a group have arrived, without a longer gap. */
+    private record Older(long first, long last) {
+        Older until(long now, long gapMax) {
+            return new Older(now - last > gapMax ? now : first, now);
+        }
+    }
+
+    private final GroupFactory node;
+    private final Map<Integer, LocalGroup> groups = new TreeMap<>();
+    private final long periodNanos;
+    private Map<Integer, Led> sent = Map.of();
+    private final Map<Integer, Older> olderSince = new TreeMap<>();
+    private @Nullable String regression;
+    private long checkAt;
+    private long sendAt;
+
+    public ClientDirectory(GroupFactory node, GroupTable table) {
+        this.node = node;
+        table.staticGroups().values().forEach(group -> groups.put(group.driver().id(), group));
+        this.periodNanos = node.config().timing().electionTimeout().toNanos() / 3;
+        this.checkAt = node.environment().nanoTime();
+        this.sendAt = checkAt;
+    }
+
+    /** Sends the reports that are due. Called on every tick. */
+    public void tick(long now) {
+        if (node.node().clients().count() == 0 || now - checkAt < 0) {
+            return;
+        }
+        checkAt = now + POLL_NANOS;
+        Map<Integer, Led> led = new TreeMap<>();
+        boolean due = now - sendAt >= 0;
+        for (LocalGroup group : groups.values()) {
+            PublishedStatus seen = group.driver().snapshot();
+            if (node.view().leadingTerm(seen, now) > 0) {
+                LeaderReport report = LeaderReport.of(seen.status());
+                Led last = sent.get(group.driver().id());
+                led.put(group.driver().id(), new Led(report, node.view().contactNanos(seen.status(), now)));
+                due |= last == null
+                        || last.report.commit().term() != report.commit().term()
+                        || !last.report.members().equals(report.members());
+            }
+        }
+        if (due) {
+            sent = led;
+            sendAt = now + periodNanos;
+        }
+        List<Long> clients = node.node().clients().take(due);
+        if (!led.isEmpty() && !clients.isEmpty()) {
+            DirectCall.Request message = DirectCall.Request.of(0, 1, TOPIC, encode(led));
+            clients.forEach(client -> node.node().send(client, message));
+        }
+    }
+
+    private static byte[] encode(Map<Integer, Led> led) {
+        List<Membership> configurations = led.values().stream()
+                .map(each -> each.report.members())
+                .distinct()
+                .toList();
+        Packer out = new Packer();
+        out.integer(configurations.size());
+        configurations.forEach(members -> out.binary(members.encode().toArray()));
+        out.integer(led.size());
+        led.forEach((id, each) -> {
+            out.integer(id);
+            out.integer(each.report.commit().index());
+            out.integer(each.report.commit().term());
+            out.integer(configurations.indexOf(each.report.members()));
+            out.integer(each.contactNanos / 1_000_000);
+        });
+        return out.toByteArray();
+    }
+
+    /** Passes the reports of a member to the groups of this client. Later releases may append to the message. */
+    public void receive(long leader, byte[] message) {
+        try {
+            Unpacker in = new Unpacker(message);
+            List<Membership> configurations = new ArrayList<>();
+            for (long left = in.integer(); left > 0; left--) {
+                configurations.add(Membership.decode(Payload.wrap(in.binary())));
+            }
+            for (long left = in.integer(); left > 0; left--) {
+                LocalGroup group = groups.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
+                EntryId commit = new EntryId(in.integer(), in.integer());
+                Membership members = configurations.get(in.integer(0, configurations.size() - 1));
+                long contact = node.environment().nanoTime() - in.integer() * 1_000_000;
+                if (group != null) {
+                    accept(
+                            group,
+                            new LeaderReport(
+                                    leader, commit, members, false, node.clock().tickAt(contact)));
+                }
+            }
+        } catch (MalformedValueException | IllegalArgumentException e) {
+            System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "ignored an unreadable list of leaders", e);
+        }
+    }
+
+    private void accept(LocalGroup group, LeaderReport report) {
+        int id = group.driver().id();
+        Membership before = group.driver().placement().report().members();
+        if (group.driver().onReport(report)) {
+            olderSince.remove(id);
+            if (!before.equals(report.members())) {
+                node.node().membersChanged();
+            }
+            return;
+        }
+        // A deposed leader stops reporting within an election timeout.
+        long now = node.environment().nanoTime();
+        Older older = olderSince.merge(id, new Older(now, now), (known, next) -> known.until(now, 3 * periodNanos));
+        if (older.last - older.first > 9 * periodNanos) {
+            regression = "the log of group " + group.handle().name() + " is shorter than this client has seen it";
+        }
+    }
+
+    /** Returns how this client has found that a leader's log went back in time, or null if it has not. */
+    public @Nullable String regression() {
+        return regression;
+    }
+}

@@ -1,0 +1,65 @@
+package io.muster.node.peer;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.HandshakePolicy;
+import io.muster.transport.PeerAddress;
+import io.muster.wire.ClusterId;
+import io.muster.wire.Hello;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handshake policy of a client. The client belongs to the cluster of the first member that it reaches, and refuses
+ * the members of any other.
+ */
+@ConfinedTo("loop")
+public final class ClientAdmission implements HandshakePolicy {
+    private final PeerAdmission members;
+    private volatile ClusterId cluster = ClusterId.UNKNOWN;
+    private @Nullable String otherCluster;
+
+    ClientAdmission(PeerAdmission members) {
+        this.members = members;
+    }
+
+    /** Returns the id of the cluster, which is unknown before the first connection. Thread-safe. */
+    public ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Returns a description of the other cluster that has answered since the last call, or null if none has. */
+    public @Nullable String takeOtherCluster() {
+        String taken = otherCluster;
+        otherCluster = null;
+        return taken;
+    }
+
+    @Override
+    public @Nullable Refusal admit(Hello theirs, boolean present) {
+        if (cluster.known() && !cluster.equals(theirs.cluster())) {
+            String text = "member '" + theirs.nodeId() + "' belongs to cluster " + theirs.cluster()
+                    + ", and this client to " + cluster;
+            otherCluster = text;
+            return new Refusal(DisconnectReason.WRONG_CLUSTER, text);
+        }
+        cluster = theirs.cluster();
+        members.peerRegistry().onHandshake(theirs.key(), theirs.info());
+        return null;
+    }
+
+    /** Records why a node that has answered a probe will not be called. */
+    public void onIdentified(PeerAddress address, Hello who) {
+        if (!who.info().knowsPeer()) {
+            onRefusal(
+                    address,
+                    DisconnectReason.UNKNOWN_MEMBER,
+                    "node '" + who.nodeId() + "' accepts no clients: it has not joined a cluster yet, or runs a release"
+                            + " of Muster without clients");
+        }
+    }
+
+    @Override
+    public void onRefusal(PeerAddress address, DisconnectReason reason, String text) {
+        members.onRefusal(address, reason, text);
+    }
+}

@@ -1,0 +1,66 @@
+package io.muster.node.state;
+
+import io.muster.CallInterruptedException;
+import io.muster.node.call.LockedSection;
+import io.muster.release.ApplicationCode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs queries on copies of a replica's state, in the handler of a node that applies no commands. Thread-safe.
+ *
+ * @param handlerFree tells, under the exclusive lock, whether the handler holds nothing that must be kept
+ */
+public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) {
+
+    /** Returns the log time of a replica's state, which belongs to a copy of it. The caller holds a lock. */
+    public static long logMillis(GroupStateMachine replica) {
+        return replica.state().logMillis();
+    }
+
+    /**
+     * Loads what a replica's handler has saved, and runs a query on it.
+     *
+     * @throws UncheckedIOException if this build cannot load the copy
+     * @throws NoLocalStateException if the handler is in use
+     */
+    public <T extends @Nullable Object> T read(byte[] copy, long index, long millis, long nanos, Supplier<T> query) {
+        try {
+            if (!state.lock().lockWrite(nanos)) {
+                throw new NoLocalStateException();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        }
+        LockedSection section = LockedSection.enter();
+        try {
+            if (!handlerFree.getAsBoolean()) {
+                throw new NoLocalStateException();
+            }
+            load(copy, index, millis);
+            return query.get();
+        } finally {
+            state.lock().unlockWrite();
+            section.leave();
+        }
+    }
+
+    private void load(byte[] copy, long index, long millis) {
+        ApplicationCode.Load load = () -> state.handler().load(new ByteArrayInputStream(copy));
+        ApplicationCode code = ApplicationCode.of(state.handler());
+        try {
+            if (code == null) {
+                load.run();
+            } else {
+                code.adopt(load, state.state().sibling().migrationContext(index, millis));
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new UncheckedIOException(new IOException(e.getMessage(), e));
+        }
+    }
+}
