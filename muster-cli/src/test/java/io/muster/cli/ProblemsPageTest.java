@@ -114,6 +114,8 @@ class ProblemsPageTest {
                                         "true",
                                         "muster.divergence",
                                         "report",
+                                        "muster.disk.low-watermark",
+                                        "0%",
                                         "muster.shard.max-bytes",
                                         "1MiB",
                                         "muster.management.tokens-file",

@@ -2,6 +2,7 @@ package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.muster.RequestException;
 import io.muster.service.Services;
 import io.muster.testing.SimNodes;
 import java.io.IOException;
@@ -189,7 +190,7 @@ final class MixedRun {
     private void verify() {
         Services services = anyNode();
         await("background work", () -> workloads.stream()
-                .filter(workload -> !workload.idle(services))
+                .filter(workload -> !idle(workload, services))
                 .map(workload -> workload.getClass().getSimpleName())
                 .toList());
         workloads.forEach(workload -> workload.verify(services));
@@ -201,6 +202,15 @@ final class MixedRun {
             tally.count("placement: shard moved");
         }
         sim.converge();
+    }
+
+    private static boolean idle(Workload workload, Services services) {
+        try {
+            return workload.idle(services);
+        } catch (RequestException e) {
+            // A best-effort call fails while its shard moves.
+            return false;
+        }
     }
 
     private void expire() throws Exception {

@@ -184,8 +184,8 @@ public final class ServiceKeys implements ModuleKeys {
     public static final ConfigKey<Duration> SHARD_HANDOVER_TIMEOUT = KEYS.duration(
                     "muster.shard.handover-timeout", "1ms", "1h")
             .byDefault("2s")
-            .describe("How long running calls and activities may continue when their shard moves between running"
-                    + " nodes.");
+            .describe("How long a shard that moves between running nodes waits for its running calls and activities."
+                    + " Rebalancing then leaves the shard where it is; a drain interrupts them.");
 
     public static final ConfigKey<Integer> PLACEMENT_REPLICAS = KEYS.integer("muster.placement.replicas", 3, 99)
             .byDefault("3")
