@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.Host;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
+import io.muster.service.workflow.internal.throttle.BurstThrottle;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

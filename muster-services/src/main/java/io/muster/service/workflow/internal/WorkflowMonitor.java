@@ -7,6 +7,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.internal.throttle.BurstThrottle;
 import io.muster.spi.Tracer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,11 +45,7 @@ public final class WorkflowMonitor {
         // A simulation runs one task at a time, and its course must not depend on the states of real threads.
         boolean realTime = node.host().clock().equals(InstantSource.system());
         BurstThrottle throttle = realTime
-                ? new BurstThrottle(
-                        node.host(),
-                        node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES),
-                        DatabaseUse::of,
-                        driver::wake)
+                ? new BurstThrottle(node.host(), node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES), driver::wake)
                 : BurstThrottle.unlimited(node.host());
         this.slots = new ActivitySlots(node.host(), capacity, throttle);
         this.watchdog = new CodeWatchdog(node.host(), this::blocked);

@@ -21,6 +21,7 @@ import io.muster.service.workflow.internal.journal.state.Execution;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.Slot;
+import io.muster.service.workflow.internal.throttle.PoolTimeouts;
 import io.muster.spi.Tracer;
 import java.sql.Connection;
 import java.time.Duration;
@@ -42,6 +43,9 @@ final class ActivityRun {
     private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
             + " Give each cluster on this database its own muster.cluster.name, and delete the row";
 
+    /** How often an attempt is repeated because the connection pool has timed out. */
+    private static final int POOL_TIMEOUTS_MAX = 10;
+
     private final JournalWorker worker;
     private final Host host;
     private final RunWriter writer;
@@ -59,6 +63,7 @@ final class ActivityRun {
     /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
     private @Nullable Thread inCode;
 
+    private int poolTimeouts;
     private long deadline;
     private @Nullable Long begunAt;
     private boolean timedOut;
@@ -243,10 +248,26 @@ final class ActivityRun {
                             case SqlSteps.Fenced fenced -> "another node has taken over";
                         });
             }
-            return result;
+            return stalledAtPool(result);
         } finally {
             slot.close();
         }
+    }
+
+    /**
+     * Keeps an exhausted pool from using up the retries. Code without retries is not repeated, because it may have had
+     * an effect before it asked for the connection. A total timeout counts only recorded attempts.
+     */
+    private SqlSteps.Result stalledAtPool(SqlSteps.Result result) {
+        return result instanceof SqlSteps.Failed failed
+                        && PoolTimeouts.caused(failed.cause())
+                        && type.options().limits().totalTimeout().isZero()
+                        && type.retryAfter(1, Duration.ZERO, attempt.key(), failed.cause())
+                                .isPresent()
+                        && !interrupted()
+                        && poolTimeouts++ < POOL_TIMEOUTS_MAX
+                ? new SqlSteps.Stalled("the connection pool has no free connection")
+                : result;
     }
 
     private SqlSteps.Result call(Bytes arguments) throws InterruptedException {

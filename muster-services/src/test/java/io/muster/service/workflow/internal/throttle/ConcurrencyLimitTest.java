@@ -1,8 +1,8 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.throttle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.service.workflow.internal.ConcurrencyLimit.Sample;
+import io.muster.service.workflow.internal.throttle.ConcurrencyLimit.Sample;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -48,5 +48,29 @@ class ConcurrencyLimitTest {
         limit.finished(Duration.ofMillis(1));
         assertEquals(2, after(1000, new Sample(0, 0, 0, 0), true));
         assertEquals(8, after(60_000, new Sample(0, 0, 0, 0), true));
+    }
+
+    @Test
+    void attemptsThatHoldConnectionsOutsideCallsDoNotExhaustThePoolAgain() {
+        assertEquals(16, after(50, new Sample(8, 0, 0, 8), true));
+        assertEquals(7, after(50, new Sample(16, 6, 0, 16), true));
+        assertEquals(7, after(1000, new Sample(16, 6, 0, 16), true));
+        for (int second = 1; second < 600; second++) {
+            limit.finished(Duration.ofSeconds(3));
+            assertEquals(7, after(1000, new Sample(7, 0, 0, 7), true));
+        }
+        assertEquals(14, after(1000, new Sample(7, 0, 0, 7), true));
+    }
+
+    @Test
+    void neitherABriefWaitNorAnOutageHoldsBlockedAttemptsBack() {
+        assertEquals(16, after(50, new Sample(8, 0, 0, 8), true));
+        assertEquals(7, after(50, new Sample(16, 6, 0, 16), true));
+        assertEquals(10, after(1000, new Sample(7, 0, 0, 7), true));
+
+        after(50, new Sample(10, 4, 0, 10), true);
+        after(1000, new Sample(10, 8, 0, 10), true);
+        assertEquals(1, after(1000, new Sample(10, 10, 0, 10), true));
+        assertEquals(2, after(1000, new Sample(1, 0, 0, 1), true));
     }
 }

@@ -1,6 +1,7 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.throttle;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how many attempts of one activity may run on a node, from samples of their threads. The limit grows while
@@ -13,6 +14,11 @@ final class ConcurrencyLimit {
     private static final Duration CAUTION = Duration.ofMinutes(1);
     private static final Duration CAUTIOUS_STEP = Duration.ofSeconds(1);
 
+    /** A pool that serves short calls does not stay exhausted for this long without a call in progress. */
+    private static final Duration HOLDING_EVIDENCE = Duration.ofSeconds(1);
+
+    private static final Duration HOLDING_MEMORY = Duration.ofMinutes(10);
+
     private final int initial;
     private final int processors;
     private int value;
@@ -21,6 +27,12 @@ final class ConcurrencyLimit {
     private boolean cautious;
     private long exhaustedAt;
     private long changedAt;
+    /** Since when the pool has been exhausted although no attempt is in a call, or null. */
+    private @Nullable Long unexplainedSince;
+    /** When the attempts were last found to hold connections outside calls, or null. */
+    private @Nullable Long holdingAt;
+    /** The limit that leaves a part of the pool free while they do. */
+    private int holdingLimit;
 
     /**
      * The running attempts of an activity.
@@ -58,6 +70,7 @@ final class ConcurrencyLimit {
      */
     void adapt(Sample sample, boolean queued, boolean poolExhausted, int inCallOnNode, long now) {
         cautious &= now - exhaustedAt < CAUTION.toNanos();
+        detectHolding(sample, inCallOnNode, now);
         if (poolExhausted && sample.awaitingPool + sample.inCall > 0) {
             // The rest of the pool is for the application's requests.
             value = Math.clamp((sample.running - sample.awaitingPool) * 3L / 4, 1, value);
@@ -73,6 +86,27 @@ final class ConcurrencyLimit {
             value = Math.max(least, grown(sample, inCallOnNode));
             turnsOver = false;
             changedAt = now;
+        }
+        if (holdingAt != null) {
+            value = Math.min(value, holdingLimit);
+        }
+    }
+
+    /** Concludes that the blocked attempts hold the connections if others wait for the pool and none uses it. */
+    private void detectHolding(Sample sample, int inCallOnNode, long now) {
+        int blocked = sample.settled - sample.awaitingPool;
+        boolean unexplained = sample.awaitingPool > 0 && inCallOnNode == 0;
+        if (!unexplained) {
+            unexplainedSince = null;
+        } else if (unexplainedSince == null) {
+            unexplainedSince = now;
+        } else if (now - unexplainedSince >= HOLDING_EVIDENCE.toNanos()) {
+            // If all attempts wait, the database is absent or other code has the connections.
+            holdingAt = blocked > 0 ? Long.valueOf(now) : null;
+            holdingLimit = Math.max(1, blocked * 3 / 4);
+        }
+        if (holdingAt != null && now - holdingAt >= HOLDING_MEMORY.toNanos()) {
+            holdingAt = null;
         }
     }
 

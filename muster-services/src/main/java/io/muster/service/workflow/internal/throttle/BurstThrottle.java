@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.throttle;
 
 import io.muster.Host;
 import io.muster.service.internal.Driver;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a burst of attempts from exhausting the application's connection pool. Each activity has a {@link
  * ConcurrencyLimit}, and its further attempts wait in order. This class is thread-safe.
  */
-final class BurstThrottle {
+public final class BurstThrottle {
     private static final Duration PERIOD = Duration.ofMillis(50);
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(2);
 
@@ -53,7 +53,7 @@ final class BurstThrottle {
     }
 
     /** The admission of one attempt. */
-    final class Permit {
+    public final class Permit {
         private final Activity activity;
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Boolean> turn = new CompletableFuture<>();
@@ -64,12 +64,12 @@ final class BurstThrottle {
         }
 
         /** Reports that the attempt has a slot. Before that its thread says nothing about the activity. */
-        void begin() {
+        public void begin() {
             begunAt = host.nanoTime();
         }
 
         /** Ends the admission, or the wait for it. A repetition does nothing. */
-        void release() {
+        public void release() {
             Long since = begunAt;
             synchronized (BurstThrottle.this) {
                 if (!turn.isDone()) {
@@ -83,7 +83,11 @@ final class BurstThrottle {
     }
 
     /** Creates a throttle, which runs {@code requestSample} when {@link #sample} is needed soon. */
-    BurstThrottle(Host host, int initial, Function<Thread, DatabaseUse> sampler, Runnable requestSample) {
+    public BurstThrottle(Host host, int initial, Runnable requestSample) {
+        this(host, initial, DatabaseUse::of, requestSample);
+    }
+
+    private BurstThrottle(Host host, int initial, Function<Thread, DatabaseUse> sampler, Runnable requestSample) {
         this.host = host;
         this.initial = initial;
         this.sampler = sampler;
@@ -91,12 +95,12 @@ final class BurstThrottle {
     }
 
     /** Returns a throttle that holds nothing back and looks at no thread. */
-    static BurstThrottle unlimited(Host host) {
+    public static BurstThrottle unlimited(Host host) {
         return new BurstThrottle(host, Integer.MAX_VALUE, thread -> DatabaseUse.BLOCKED_ELSEWHERE, () -> {});
     }
 
     /** Waits until an attempt of an activity may run on this thread. */
-    Permit acquire(String name) throws InterruptedException {
+    public Permit acquire(String name) throws InterruptedException {
         Permit permit;
         synchronized (this) {
             Activity activity = activities.computeIfAbsent(name, added -> new Activity());
@@ -120,7 +124,7 @@ final class BurstThrottle {
     }
 
     /** Adapts the limits to what the attempts do now, and returns the time until the next sample. */
-    Duration sample() {
+    public Duration sample() {
         long begun = host.nanoTime();
         Map<Activity, List<Permit>> attempts = new HashMap<>();
         synchronized (this) {
@@ -138,7 +142,7 @@ final class BurstThrottle {
                 activity.limit.adapt(sample, !activity.queue.isEmpty(), exhausted, inCall, now);
                 activity.admit();
             });
-            sampling = waiting() > 0;
+            sampling = exhausted || waiting() > 0;
             return sampling ? Waits.max(PERIOD, Duration.ofNanos(PAUSE_PER_SAMPLE * (now - begun))) : Driver.IDLE;
         }
     }
@@ -164,7 +168,7 @@ final class BurstThrottle {
     }
 
     /** Returns the number of attempts that the limits hold back. */
-    synchronized int waiting() {
+    public synchronized int waiting() {
         return activities.values().stream()
                 .mapToInt(activity -> activity.queue.size())
                 .sum();

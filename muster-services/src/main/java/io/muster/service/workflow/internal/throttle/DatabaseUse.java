@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.throttle;
 
 import java.util.Arrays;
 import java.util.Set;
@@ -25,7 +25,7 @@ enum DatabaseUse {
         StackTraceElement[] stack = thread.getStackTrace();
         Thread.State state = thread.getState();
         boolean parked = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-        if (Arrays.stream(stack).anyMatch(frame -> frame.getMethodName().equals("getConnection"))) {
+        if (Arrays.stream(stack).anyMatch(DatabaseUse::borrows)) {
             // A thread that opens or validates a connection waits for a socket, not for the pool.
             boolean inSocket =
                     Arrays.stream(stack).anyMatch(frame -> frame.getClassName().startsWith("sun.nio.ch."));
@@ -34,6 +34,10 @@ enum DatabaseUse {
         return Arrays.stream(stack).anyMatch(DatabaseUse::isDriverCall)
                 ? IN_CALL
                 : parked ? BLOCKED_ELSEWHERE : COMPUTES;
+    }
+
+    static boolean borrows(StackTraceElement frame) {
+        return frame.getMethodName().equals("getConnection");
     }
 
     private static boolean isDriverCall(StackTraceElement frame) {
