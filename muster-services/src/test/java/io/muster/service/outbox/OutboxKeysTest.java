@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.OverloadedException;
+import io.muster.service.Services;
+import io.muster.service.job.JobOptions;
+import io.muster.service.job.JobType;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOptions.IfClosed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -18,48 +23,76 @@ class OutboxKeysTest extends OutboxFixture {
                 metric("muster_idempotency_keys{group=\"muster-topics\"}"));
     }
 
-    @Test
-    void theKeyOfADeliveredRowIsReleasedUnlessTheCallerChoseItOrAnotherAttemptIsInDoubt() throws SQLException {
-        open();
-        ConnectionOutbox writer = writer();
-        writeEveryKind(writer, "x");
-        writer.tell(inbox().key("chosen"), inbox -> inbox.add("y"));
-        writer.commit();
-        pass(8);
-        assertEquals(List.of(3L, 0L), keys(), "two signals and the chosen key");
+    final class Biller {
+        void bill(String order) {
+            mails.add(order);
+        }
+    }
 
-        writer = writer();
-        writer.publish(topic("t"), "in doubt");
-        execute("update muster_outbox set doubts = 1");
-        pass(10);
+    @Override
+    void install(Services services) {
+        services.jobs().register(new Biller(), "bill", JobOptions.DEFAULT.withRetention(Duration.ofHours(1)));
+    }
 
-        assertEquals(List.of("x", "in doubt"), published("t"));
-        assertEquals(0, rows());
-        assertEquals(List.of(3L, 1L), keys());
+    private JobType<String> mail() {
+        return services().jobs().of(Mailer::send);
     }
 
     @Test
-    void aRowWhoseDeletionAFailoverOfTheDatabaseLosesTakesEffectOnce() throws SQLException {
+    void onlyAStartWhoseExecutionRefusesRepetitionsGivesUpItsKey() throws SQLException {
         open();
-        // The database is unreachable, or the replica has taken over and only the relay is late.
-        for (String failing : List.of("muster_outbox", UPDATE)) {
-            String name = "t" + failing.length();
-            publish(name, "once");
-            execute("create table replica as select * from muster_outbox");
-            pass(0.5);
-            assertEquals(List.of("once"), published(name));
+        ConnectionOutbox writer = writer();
+        writeEveryKind(writer, "x");
+        writer.enqueue(mail(), "chosen", "y", StartOptions.DEFAULT);
+        writer.commit();
+        pass(2);
+        assertEquals(List.of(6L, 1L), keys());
+        pass(62);
+        assertEquals(List.of(4L, 1L), keys(), "two signals, the job without a key and the tell");
 
-            fails = sql -> sql.contains(failing);
-            execute("insert into muster_outbox select * from replica");
-            execute("drop table replica");
-            pass(10);
-            assertEquals(1, rows());
-            fails = sql -> false;
-            pass(15);
+        writer = writer();
+        writer.enqueue(mail(), "in doubt", "z", StartOptions.DEFAULT);
+        execute("update muster_outbox set doubts = 1");
+        pass(70);
+        assertEquals(List.of(5L, 1L), keys());
+        assertEquals(0, rows());
+    }
 
-            assertEquals(0, rows());
-            assertEquals(List.of("once"), published(name));
-        }
+    @Test
+    void rowsThatARestoreOfTheDatabaseBringsBackTakeEffectOnce() throws SQLException {
+        open();
+        mail().enqueue("earlier", "earlier", StartOptions.DEFAULT);
+        pass(1);
+        jump(Duration.ofHours(22));
+        ConnectionOutbox writer = writer();
+        writeEveryKind(writer, "x");
+        writer.enqueue(mail(), "chosen", "chosen", StartOptions.DEFAULT);
+        writer.enqueue(mail(), "earlier", "earlier", StartOptions.DEFAULT);
+        writer.enqueue(mail(), "deleted", "deleted", StartOptions.DEFAULT);
+        writer.enqueue(mail(), "replaces", "replaces", StartOptions.DEFAULT.withIfClosed(IfClosed.REPLACE));
+        writer.enqueue(mail(), "cancelled", "cancelled", StartOptions.DEFAULT.withDelay(Duration.ofMinutes(2)));
+        writer.enqueue(services().jobs().of(Biller::bill), "brief", "brief", StartOptions.DEFAULT);
+        execute("create table backup as select * from muster_outbox");
+        pass(10);
+        mail().handle("deleted").delete();
+        pass(62);
+        mail().handle("cancelled").cancel();
+        pass(1);
+        List<String> once = List.of("brief", "chosen", "deleted", "earlier", "replaces", "x");
+        assertEquals(once, mails.stream().sorted().toList());
+
+        jump(Duration.ofHours(3));
+        execute("insert into muster_outbox select * from backup");
+        pass(15);
+        jump(Duration.ofMinutes(3));
+        assertEquals(List.of(0, List.of()), List.of(rows(), dead()));
+        assertEquals(List.of(List.of("x"), List.of("x")), List.of(told, published("t")));
+        assertEquals(once, mails.stream().sorted().toList());
+    }
+
+    private void jump(Duration time) {
+        cluster.sim().jump(time);
+        pass(5);
     }
 
     @Test

@@ -96,6 +96,8 @@ class SimulatedWeekTest extends OutboxFixture {
      */
     @Test
     void fiftyKeyedOutboxStartsASecond() throws Exception {
+        // A quarter of the manifest's heap, divided likewise. The keys of a day would not fit.
+        properties.put("muster.idempotency.max-bytes", "119KiB");
         long held = week(128 << 10, 50.0 / 3072, 72, (from, to) -> {
             ConnectionOutbox writer = writer();
             int oldest = Math.max(0, from - 1406 * 23 / 24);
@@ -123,6 +125,11 @@ class SimulatedWeekTest extends OutboxFixture {
             load.submit((int) (batch * perBatch), to);
             // A refused start would stay in the outbox.
             sim.runUntil("batch " + batch, Duration.ofSeconds(20), () -> runs.size() == to && openJobs() == 0);
+            // The duplicates come last, and a jump would time their attempts out.
+            for (int tenths = 0; rows() > 0; tenths++) {
+                assertTrue(tenths < 200, "the outbox is empty");
+                pass(0.1);
+            }
             Map<String, Long> metrics = services().node().metrics();
             assertTrue(metrics.get("muster_shard_bytes" + SHARD + "}") < limit);
             int day = batch / batchesPerDay;

@@ -155,7 +155,7 @@ final class StoredClient {
     }
 
     /** A key belongs to its entity; otherwise a conflict would depend on which entities share a shard. */
-    static String scoped(Address address, String key) {
+    private static String scoped(Address address, String key) {
         try {
             byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
             return Base64.getEncoder()

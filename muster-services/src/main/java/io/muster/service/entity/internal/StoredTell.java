@@ -7,7 +7,6 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.sharding.internal.ShardId;
-import io.muster.service.sharding.internal.ShardModule;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -53,16 +52,6 @@ public record StoredTell(
                         key == null ? idempotencyKey : key,
                         "",
                         service.shards().options().timeout());
-    }
-
-    /** Returns the form in which the shard stores the key given to {@code send}, or null if the caller chose one. */
-    public @Nullable String storedKey(String idempotencyKey) {
-        return key == null ? StoredClient.scoped(to, idempotencyKey) : null;
-    }
-
-    /** Returns the shard of the entity. */
-    public ShardId shardIn(ShardModule shards) {
-        return shards.locate(shardGroup, to.type(), to.id());
     }
 
     /** Begins to store the call in its shard. */

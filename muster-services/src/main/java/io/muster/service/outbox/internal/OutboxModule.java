@@ -89,7 +89,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         Connections connections = new Connections(database, host);
         String cluster = node.config().node().clusterName();
         OutboxTable table = new OutboxTable(connections, cluster, host);
-        KeyReleases releases = new KeyReleases(node, table, clients, shards);
+        KeyReleases releases = new KeyReleases(node, clients, shards);
         Driver releaser = Driver.forUserCode(host, "muster-outbox-keys");
         Relay relay =
                 new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table), releases);

@@ -12,12 +12,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +34,6 @@ final class OutboxTable {
     private static final Duration DUE_MAX = Duration.ofMinutes(1);
 
     private static final int FAILURE_MAX = 900;
-    private static final int IN_LIST_MAX = 500;
     private static final String ROW = " where cluster_name = ? and batch = ? and seq = ?";
     private static final String LIVE_ROW = ROW + " and due is not null and key_number = ?";
     private static final String SAME_BATCH =
@@ -216,20 +212,6 @@ final class OutboxTable {
                 row.id().batch(),
                 row.id().position(),
                 row.keyNumber());
-    }
-
-    /** Returns the rows that some batches have. */
-    Set<RowId> rowsOf(List<String> batches) {
-        Set<RowId> found = new HashSet<>();
-        for (int from = 0; from < batches.size(); from += IN_LIST_MAX) {
-            List<String> some = batches.subList(from, Math.min(batches.size(), from + IN_LIST_MAX));
-            found.addAll(connections.query(
-                    "select batch, seq from muster_outbox where cluster_name = ? and batch in (?"
-                            + ", ?".repeat(some.size() - 1) + ")",
-                    row -> new RowId(row.getString(1), row.getInt(2)),
-                    Stream.concat(Stream.of(cluster), some.stream()).toArray()));
-        }
-        return found;
     }
 
     boolean deleteDead(RowId id) {

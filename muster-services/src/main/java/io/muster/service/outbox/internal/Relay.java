@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.workflow.internal.Starts;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,7 +117,9 @@ final class Relay {
         }
         Sender.Result result = sender.send(row);
         if (result.verdict() == Sender.Verdict.DONE) {
-            return delete(row.id(), () -> deleteAndRelease(row) || table.delete(row.id()));
+            Starts.Created created = result.created();
+            return delete(
+                    row.id(), () -> (created != null && deleteAndRelease(row, created)) || table.delete(row.id()));
         } else if (result.verdict() == Sender.Verdict.REFUSED) {
             bury(row, result.reason());
         } else {
@@ -126,10 +129,10 @@ final class Relay {
     }
 
     /** Another attempt may still reach the cluster. The key is then needed, and stays for its window. */
-    private boolean deleteAndRelease(Row row) {
+    private boolean deleteAndRelease(Row row, Starts.Created created) {
         boolean alone = table.deleteAfterOnlyAttempt(row);
         if (alone) {
-            releases.add(row);
+            releases.add(row, created);
         }
         return alone;
     }

@@ -7,10 +7,12 @@ import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codec.MalformedValueException;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.workflow.internal.Starts;
 import io.muster.service.workflow.internal.WorkflowClient;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
 final class Sender {
@@ -37,8 +39,13 @@ final class Sender {
         REFUSED
     }
 
-    record Result(Verdict verdict, String reason) {
+    /** The outcome of an attempt, with the execution that it has created, if any. */
+    record Result(Verdict verdict, String reason, Starts.@Nullable Created created) {
         static final Result DONE = new Result(Verdict.DONE, "");
+
+        Result(Verdict verdict, String reason) {
+            this(verdict, reason, null);
+        }
     }
 
     Sender(Clients clients, OutboxTable table) {
@@ -72,7 +79,9 @@ final class Sender {
     private Result apply(Effect effect, Row row) {
         String once = row.idempotencyKey();
         switch (effect) {
-            case Effect.Start it -> workflows().starts().start(it.start(), it.key(), once);
+            case Effect.Start it -> {
+                return new Result(Verdict.DONE, "", workflows().starts().start(it.start(), it.key(), once));
+            }
             case Effect.Tell it -> clients.entities().get().deliver(it.tell(), once);
             case Effect.Signal it -> {
                 return signal(it, row);

@@ -38,9 +38,5 @@ sealed interface TopicCommand {
     record Piece(String topic, String type, String source, Event part, int at, boolean last, long totalMax)
             implements TopicCommand {}
 
-    /** Removes idempotency keys that no caller can send again. */
-    @Added(level = 3)
-    record ReleaseKeys(List<String> keys) implements TopicCommand {}
-
     record Event(EventPosition position, Bytes value) {}
 }

@@ -185,11 +185,6 @@ public final class TopicModule implements ServiceModule, Topics {
         }
     }
 
-    /** Removes idempotency keys that no caller can send again. It throws while a member runs an older release. */
-    public void releaseKeys(List<String> keys) {
-        running().group.call(new TopicCommand.ReleaseKeys(keys));
-    }
-
     /** Returns whether a node runs each durable consumer, by topic and name. */
     public List<TaskStatus> consumers(Consistency level) {
         Map<String, String> byLock = new LinkedHashMap<>();

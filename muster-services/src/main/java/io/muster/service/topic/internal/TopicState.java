@@ -1,7 +1,6 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
-import io.muster.apply.ReleasedKeys;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
@@ -41,7 +40,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public int level() {
-        return 3;
+        return 2;
     }
 
     @Override
@@ -49,7 +48,6 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return switch (command) {
             case TopicCommand.Upgrade it -> 2;
             case TopicCommand.Piece it -> 2;
-            case TopicCommand.ReleaseKeys it -> 3;
             case TopicCommand.Relay it ->
                 it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? 2 : 1;
             default -> 1;
@@ -63,10 +61,6 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         }
         return switch (command) {
             case TopicCommand.Upgrade() -> TopicReply.DONE;
-            case TopicCommand.ReleaseKeys it -> {
-                context.publish(new ReleasedKeys(it.keys()));
-                yield TopicReply.DONE;
-            }
             case TopicCommand.Piece it -> on(it.topic(), it.type(), context, () -> assemble(it, context));
             case TopicCommand.Publish it ->
                 on(it.topic(), it.type(), context, () -> append(it.topic(), it.values(), it.totalMax(), context));

@@ -8,8 +8,10 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
+import io.muster.service.workflow.WorkflowState;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,6 +28,17 @@ public final class Starts {
 
     private final WorkflowCatalog catalog;
     private final WorkflowEngine engine;
+
+    /**
+     * An execution that a stored start has created, and that answers a repetition of this start without an effect.
+     *
+     * @param type the name of its type
+     * @param key its key
+     * @param runId its run id
+     * @param job whether it is a job
+     * @param refusesRepetitionFor how long after its end it or its receipt does so
+     */
+    public record Created(String type, String key, String runId, boolean job, Duration refusesRepetitionFor) {}
 
     Starts(WorkflowCatalog catalog, WorkflowEngine engine) {
         this.catalog = catalog;
@@ -89,9 +102,10 @@ public final class Starts {
     /**
      * Makes a stored start, once for each idempotency key. An external engine relies on the execution's key alone.
      *
+     * @return the new execution, or null if only the idempotency key prevents a second effect
      * @throws ServiceException with {@code UNAVAILABLE} if this node lacks the code
      */
-    public void start(StoredStart stored, String key, String idempotencyKey) {
+    public @Nullable Created start(StoredStart stored, String key, String idempotencyKey) {
         WorkflowType type = catalog.workflow(stored.type());
         if (type == null) {
             throw new ServiceException(
@@ -107,11 +121,30 @@ public final class Starts {
                 idempotencyKey,
                 stored.keyWindow() == StoredStart.GENERATED_KEY);
         try {
-            start(type, key, stored.input(), launch);
+            WorkflowEngine.Launched launched = start(type, key, stored.input(), launch);
+            // The window of an execution that existed before may be almost over.
+            if (launched.created()
+                    && !launch.generatedKey()
+                    && stored.options().ifClosed() == StartOptions.IfClosed.KEEP
+                    && (type.job() || engine.leavesReceipts())) {
+                Duration window =
+                        type.keyWindow() == 0 ? type.options().retention() : Duration.ofMillis(type.keyWindow());
+                return new Created(type.name(), key, launched.runId(), type.job(), window);
+            }
         } catch (IdempotencyConflictException e) {
             Driver.LOG.log(
                     Level.DEBUG, () -> "a node with other code has already started " + stored.type() + "/" + key);
         }
+        return null;
+    }
+
+    /** Returns whether an execution still has its key, and can lose it only to an explicit deletion or replacement. */
+    public boolean keepsItsKey(Created run) {
+        // A job that is cancelled gives its key to the next start.
+        return engine.find(run.type, run.key)
+                .map(WorkflowEngine.Snapshot::info)
+                .filter(info -> info.runId().equals(run.runId) && (!run.job || info.state() == WorkflowState.COMPLETED))
+                .isPresent();
     }
 
     /** Starts many jobs of one type; see {@link WorkflowEngine#startAll}. */

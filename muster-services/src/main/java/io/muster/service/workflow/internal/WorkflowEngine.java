@@ -126,6 +126,11 @@ public interface WorkflowEngine {
         throw Refusals.unsupported("a job");
     }
 
+    /** Returns whether the key of every execution stays taken for its {@code keyWindow}. */
+    default boolean leavesReceipts() {
+        return false;
+    }
+
     /** Returns whether {@link #startAll} also takes workflows that are not jobs. */
     default boolean startsWorkflowsInBulk() {
         return false;

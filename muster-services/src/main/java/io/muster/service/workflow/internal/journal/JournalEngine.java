@@ -168,6 +168,11 @@ final class JournalEngine implements WorkflowEngine {
         return true;
     }
 
+    @Override
+    public boolean leavesReceipts() {
+        return true;
+    }
+
     JournalStarter starter() {
         return starter;
     }
