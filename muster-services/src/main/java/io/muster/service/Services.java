@@ -193,7 +193,7 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Starts the services' threads, without waiting for a leader. A witness runs no service.
+     * Starts the services' threads, without waiting for a leader. A witness runs no service. A client can call the services, and runs none of their work.
      *
      * @param running the node that was started with {@link #handlers}
      * @throws IllegalStateException if a node is already attached
@@ -202,13 +202,19 @@ public final class Services implements AutoCloseable {
         if (node != null) {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
-        alerts.ifPresent(webhook -> webhook.start(running));
+        boolean client = running.config().client();
+        if (!client) {
+            alerts.ifPresent(webhook -> webhook.start(running));
+        }
         if (!config.membership().witness()) {
             sql.start(running.host());
             stalls.start(running);
             shardsAnd(modules.values()).forEach(module -> module.start(running));
         }
         node = running;
+        if (client) {
+            return;
+        }
         if (runs(Service.LOCKS)) {
             tasks().addGauges(running.telemetry());
             backups.ifPresent(schedule -> schedule.register(this));

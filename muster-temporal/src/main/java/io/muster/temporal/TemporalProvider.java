@@ -21,7 +21,9 @@ public final class TemporalProvider implements WorkflowEngineProvider {
         Server server = new Server(node);
         Executions executions = new Executions(server);
         Workers workers = new Workers(node, server, executions, catalog, sql);
-        workers.start();
+        if (!node.config().client()) {
+            workers.start();
+        }
         return new TemporalEngine(node.host(), server, executions, workers, catalog);
     }
 }

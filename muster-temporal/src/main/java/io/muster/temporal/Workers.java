@@ -71,7 +71,7 @@ final class Workers implements WorkflowRun.Listener {
         this.activities = new ActivityHost(node, catalog, sql, intake);
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
-        if (node.config().get(ServiceKeys.WORKFLOW_VERIFY)) {
+        if (node.config().get(ServiceKeys.WORKFLOW_VERIFY) && !node.config().client()) {
             unready = "MUSTER-0889 the open workflows on Temporal have not been verified yet";
         }
     }

@@ -87,7 +87,16 @@ public final class AdoptionBinding implements ServiceBinding {
     }
 
     @Override
+    public Stream<String> workOfMembers() {
+        return methods.stream()
+                .map(method -> "schedule " + method.getDeclaringClass().getSimpleName() + "." + method.getName());
+    }
+
+    @Override
     public void prepare(Services services, BeanAccess beans) {
+        if (services.node().config().client()) {
+            return;
+        }
         for (Method method : methods) {
             beans.container().createInstance().select(AdoptedLocks.class).get().campaign(services, method);
         }

@@ -224,6 +224,11 @@ final class EntityBinding implements ServiceBinding {
     }
 
     @Override
+    public Stream<String> workOfMembers() {
+        return types.keySet().stream().map(name -> "entity " + name);
+    }
+
+    @Override
     public void prepare(Services services, BeanAccess access) {
         objects.use(access);
         for (Found found : types.values()) {

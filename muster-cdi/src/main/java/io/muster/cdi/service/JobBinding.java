@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds, checks and registers {@link Job} methods. */
@@ -96,6 +97,13 @@ final class JobBinding implements ServiceBinding {
                     .problems()
                     .error(1677, bean.getSimpleName() + "." + method.getName(), String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public Stream<String> workOfMembers() {
+        return jobs.stream()
+                .map(found -> "job " + found.bean().getSimpleName() + "."
+                        + found.method().getName());
     }
 
     @Override

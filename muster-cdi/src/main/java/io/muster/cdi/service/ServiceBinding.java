@@ -3,6 +3,7 @@ package io.muster.cdi.service;
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The CDI side of one service: it finds the service's annotations and injection points, checks them, and runs them. */
 public interface ServiceBinding {
@@ -18,6 +19,16 @@ public interface ServiceBinding {
     /** Returns the beans that the container's extension must add for the inspected injection points. */
     default List<NamedBean> namedBeans() {
         return List.of();
+    }
+
+    /** Names the declared work that a client leaves to the members. */
+    default Stream<String> workOfMembers() {
+        return Stream.empty();
+    }
+
+    /** Names the declarations that do not work fully on a client, each with the reason. */
+    default Stream<String> limitsOnAClient() {
+        return Stream.empty();
     }
 
     /** Returns the handler that the node gets for a group of beans. */

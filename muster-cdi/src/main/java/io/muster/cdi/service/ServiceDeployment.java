@@ -9,6 +9,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -161,11 +162,29 @@ public final class ServiceDeployment {
     /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
     public void attach(MusterNode node, BeanContainer container) {
         services.attach(node);
+        if (node.config().client()) {
+            describeClient();
+        }
         container.createInstance().select(ServiceRuntime.class).get().set(services);
         if (!node.config().membership().witness()) {
             BeanAccess access = new BeanAccess(container);
             bindings.forEach(binding -> binding.prepare(services, access));
         }
+    }
+
+    private void describeClient() {
+        System.Logger log = System.getLogger("io.muster.cdi");
+        List<String> work =
+                bindings.stream().flatMap(ServiceBinding::workOfMembers).toList();
+        if (!work.isEmpty()) {
+            log.log(
+                    Level.INFO,
+                    "MUSTER-0997 this node is a client, so only the members run " + String.join(", ", work));
+        }
+        bindings.stream()
+                .flatMap(ServiceBinding::limitsOnAClient)
+                .forEach(limit -> log.log(
+                        Level.WARNING, "MUSTER-0998 " + limit + ". Use a durable topic, or run that code on a member"));
     }
 
     /** Starts the annotated background work. Further calls have no effect. */

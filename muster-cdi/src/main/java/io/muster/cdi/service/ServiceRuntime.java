@@ -73,7 +73,9 @@ public class ServiceRuntime implements OpenWork {
     /** Returns how many singletons, schedules and consumers no node runs, by kind and state. Names are not public. */
     public Optional<String> tasksNotRunning() {
         Services running = services;
-        if (running == null || !running.runs(Service.LOCKS)) {
+        if (running == null
+                || !running.runs(Service.LOCKS)
+                || running.node().config().client()) {
             return Optional.empty();
         }
         try {

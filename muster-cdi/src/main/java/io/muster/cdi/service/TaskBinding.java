@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds, checks and registers {@link ClusterSingleton} beans and {@link ClusterScheduled} methods. */
@@ -162,6 +163,13 @@ final class TaskBinding implements ServiceBinding {
 
     private static void duplicate(String where, String name, String other, Problems problems) {
         problems.error(1611, where, "has the name '" + name + "' of " + other + ". Set another name in the annotation");
+    }
+
+    @Override
+    public Stream<String> workOfMembers() {
+        return Stream.concat(
+                singletons.keySet().stream().map(name -> "singleton " + name),
+                schedules.keySet().stream().map(name -> "schedule " + name));
     }
 
     @Override

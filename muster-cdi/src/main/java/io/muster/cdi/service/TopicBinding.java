@@ -33,7 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
@@ -55,6 +57,7 @@ final class TopicBinding implements ServiceBinding {
 
     private final Map<Key, Use> uses = new HashMap<>();
     private final Map<String, InjectionSite> injected = new TreeMap<>();
+    private final Set<String> transientSites = new TreeSet<>();
     private final List<Consumer> consumers = new ArrayList<>();
     private final Map<String, ChangeSource.Feed> feeds = new TreeMap<>();
     private final Map<String, ChangeSource> sources = new LinkedHashMap<>();
@@ -64,6 +67,9 @@ final class TopicBinding implements ServiceBinding {
         boolean topic = site.rawType() == DurableTopic.class || site.rawType() == TransientTopic.class;
         if (topic || site.rawType() == Topics.class) {
             inspection.enable(Service.TOPICS);
+        }
+        if (site.rawType() == TransientTopic.class || site.rawType() == Topics.class) {
+            transientSites.add(site.where());
         }
         boolean ownProducer = Stream.of(site.element().getAnnotations())
                 .anyMatch(other ->
@@ -208,6 +214,25 @@ final class TopicBinding implements ServiceBinding {
     }
 
     @Override
+    public Stream<String> workOfMembers() {
+        return consumers.stream().map(consumer -> "consumer " + consumer.name);
+    }
+
+    @Override
+    public Stream<String> limitsOnAClient() {
+        return Stream.concat(
+                consumers.stream()
+                        .filter(consumer -> !consumer.key.durable)
+                        .map(consumer ->
+                                "the consumer " + consumer.name + " gets no message on a client, because the topic '"
+                                        + consumer.key.topic + "' is transient"),
+                transientSites.stream()
+                        .map(
+                                where -> where
+                                        + ": a client can publish to a transient topic, but cannot subscribe to it or open a producer (MUSTER-0974)"));
+    }
+
+    @Override
     public void prepare(Services services, BeanAccess beans) {
         if (services.runs(Service.TOPICS)) {
             sources.forEach(((TopicModule) services.topics())::relay);
@@ -228,7 +253,7 @@ final class TopicBinding implements ServiceBinding {
                         .durable(consumer.key.topic, consumer.type)
                         .consume(
                                 consumer.name, message -> handler.handle(consumer.wrapped ? message : message.value()));
-            } else {
+            } else if (!services.node().config().client()) {
                 subscribe(
                         services.topics().transientTopic(consumer.key.topic, consumer.type), consumer.options, handler);
             }

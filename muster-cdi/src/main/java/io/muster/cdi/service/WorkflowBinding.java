@@ -195,6 +195,13 @@ final class WorkflowBinding implements ServiceBinding {
     }
 
     @Override
+    public Stream<String> workOfMembers() {
+        return Stream.concat(
+                workflows.values().stream().map(options -> "workflow " + options.name()),
+                activities.stream().map(found -> "activity " + found.name()));
+    }
+
+    @Override
     public void prepare(Services services, BeanAccess beans) {
         if (!services.runs(Service.WORKFLOWS)) {
             return;

@@ -61,6 +61,9 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         EntityRegistry registry = new EntityRegistry(contexts, shards.waiting());
         EntityService started = new EntityService(client, registry);
         service = started;
+        if (node.config().client()) {
+            return;
+        }
         shards.lead(Inboxes.PART, leader -> {
             EntityWorker worker = new EntityWorker(leader, started, sql);
             workers.put(leader.shard(), worker);

@@ -1,5 +1,6 @@
 package io.muster.service.internal.builds;
 
+import io.muster.Host;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.RequestException;
@@ -24,13 +25,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the application's values, and refuses those that a newer build has written and this one cannot read whole.
  * The nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. An instance that is not
- * started refuses nothing. This class is thread-safe.
+ * started refuses nothing. A client reads the members' history and adds nothing to it. This class is thread-safe.
  */
 public final class Builds {
 
     private static final String TOPIC = "muster.builds";
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
+    private static final Duration PULL_EVERY = Duration.ofMinutes(1);
     private static final int DOUBTS_MAX = 1000;
 
     /** No node has this, so work that needs it is tried again where it is. */
@@ -47,6 +49,8 @@ public final class Builds {
     private final Map<String, Long> doubts = new ConcurrentHashMap<>();
 
     private volatile @Nullable Started started;
+    private volatile long nextPull;
+    private int pulls;
 
     private record Started(MusterNode node, HistoryFile file, Driver driver, long since) {}
 
@@ -57,6 +61,11 @@ public final class Builds {
         long since = Math.max(node.host().clock().millis(), history.latestTime() + 1);
         Started now = new Started(node, file, new Driver(node.host(), "muster-builds"), since);
         started = now;
+        if (node.config().client()) {
+            nextPull = node.host().nanoTime();
+            now.driver().start(() -> pull(now));
+            return;
+        }
         node.requests().serve(TOPIC, body -> {
             merge(now, body);
             return CompletableFuture.completedFuture(HistoryFile.CODEC.encode(history.entries()));
@@ -170,12 +179,17 @@ public final class Builds {
         long answered = answers.stream()
                 .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
                 .count();
-        boolean informed = delivered.size() >= answers.size() / 2;
+        boolean client = node.config().client();
+        boolean informed = delivered.size() >= answers.size() / 2 + (client ? 1 : 0);
         if (doubts.size() >= DOUBTS_MAX) {
             doubts.clear();
         }
         if (informed) {
-            doubts.put(part, Waits.deadline(node.host(), answered == answers.size() ? Duration.ofHours(1) : ASK_AGAIN));
+            // Members hear of a new build unasked.
+            doubts.put(
+                    part,
+                    Waits.deadline(
+                            node.host(), answered == answers.size() && !client ? Duration.ofHours(1) : ASK_AGAIN));
         }
         return informed;
     }
@@ -187,6 +201,21 @@ public final class Builds {
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
                 .map(Member::id)
                 .toList();
+    }
+
+    /** Reads the history of one member after the other. */
+    private Duration pull(Started now) {
+        Host host = now.node().host();
+        if (history.revision() > 0 && !Waits.left(host, nextPull).isPositive()) {
+            List<String> members = others(now.node());
+            delivered.keySet().retainAll(members);
+            if (!members.isEmpty()) {
+                nextPull = Waits.deadline(host, ASK_AGAIN);
+                var unused = exchange(now, members.get(Math.floorMod(pulls++, members.size())))
+                        .thenRun(() -> nextPull = Waits.deadline(host, PULL_EVERY));
+            }
+        }
+        return Driver.IDLE;
     }
 
     private Duration spread(Started now) {
@@ -208,7 +237,8 @@ public final class Builds {
     /** Sends this node's history, and merges the member's. A member with an earlier version of Muster has none. */
     private CompletableFuture<?> exchange(Started now, String member) {
         long revision = history.revision();
-        byte[] own = HistoryFile.CODEC.encode(history.entries());
+        byte[] own = HistoryFile.CODEC.encode(
+                now.node().config().client() ? new BuildHistory.Entries(List.of()) : history.entries());
         return now.node().host().system().withCallbacks(() -> now.node()
                 .requests()
                 .send(member, TOPIC, own, ASK)

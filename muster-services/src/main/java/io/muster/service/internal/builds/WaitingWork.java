@@ -61,12 +61,15 @@ public final class WaitingWork {
         return builds;
     }
 
-    /** Starts the builds and the surveys, and registers the metric. */
+    /** Starts the builds and the surveys, and registers the metric. A client has no work to pass on. */
     public void start(MusterNode node) {
         builds.start(node);
         Driver driver = new Driver(node.host(), "muster-waiting-work");
         started = new Started(node, driver);
         nextLog = node.host().nanoTime();
+        if (node.config().client()) {
+            return;
+        }
         node.telemetry().gauge("muster_work_awaiting_code", () -> olderThan(Duration.ZERO)
                 .size());
         node.requests().serve(TOPIC, body -> {

@@ -46,7 +46,9 @@ public final class Stalls implements ProblemSource {
         nodeId = node.id();
         node.telemetry().gauge("muster_relays_stalled", () -> stalledRelays().size());
         waiting.start(node);
-        budgets.start(node);
+        if (!node.config().client()) {
+            budgets.start(node);
+        }
     }
 
     /** Stops the background work of the parts. */

@@ -34,11 +34,14 @@ public final class JobAudit {
         this.catalog = catalog;
     }
 
+    /** Sets what the audit examines. */
+    public void use(Host host, Supplier<List<WorkflowSearch.Count>> executions, Supplier<Map<String, Long>> schedules) {
+        sources = new Sources(new Driver(host, "muster-job-audit"), executions, schedules);
+    }
+
     /** Logs the findings once, when the registration has ended and the shards answer. */
-    public void start(
-            Host host, Supplier<List<WorkflowSearch.Count>> executions, Supplier<Map<String, Long>> schedules) {
-        Driver driver = new Driver(host, "muster-job-audit");
-        sources = new Sources(driver, executions, schedules);
+    public void start(Host host) {
+        Driver driver = Objects.requireNonNull(sources).driver();
         notBefore = Waits.deadline(host, AFTER_START);
         driver.start(() -> {
             if (!catalog.held() && !Waits.left(host, notBefore).isPositive()) {

@@ -5,6 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Outcome;
+import io.muster.ServiceException;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
@@ -99,15 +100,18 @@ public final class ManagementApi {
         reads = readsPerMinute == 0 ? null : new RateLimit(node.host()::nanoTime, readsPerMinute);
         listener = node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
 
-        List<Route> all = new ArrayList<>(new ClusterRoutes(services, started).routes());
-        all.addAll(new ServiceRoutes(services).routes());
-        all.addAll(new InspectionRoutes(services).routes());
-        all.addAll(new BeanRoutes(node).routes());
-        ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
-        problems.add(access);
-        all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems().stream()
-                .map(problem -> in.caller.level() == Access.Level.ADMIN ? problem : problem.withoutExample())
-                .toList()));
+        List<Route> all = new ArrayList<>();
+        if (!node.config().client()) {
+            all.addAll(new ClusterRoutes(services, started).routes());
+            all.addAll(new ServiceRoutes(services).routes());
+            all.addAll(new InspectionRoutes(services).routes());
+            all.addAll(new BeanRoutes(node).routes());
+            ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
+            problems.add(access);
+            all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems().stream()
+                    .map(problem -> in.caller.level() == Access.Level.ADMIN ? problem : problem.withoutExample())
+                    .toList()));
+        }
         all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
         all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
                 .filter(EventLog.filter(in.text("type")))
@@ -212,7 +216,13 @@ public final class ManagementApi {
 
     private Route route(ApiRequest request) {
         Route route = routes.get(request.route());
-        if (route == null) {
+        if (route == null && node.config().client()) {
+            throw new ServiceException(
+                    "MUSTER-0996",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + node.id()
+                            + "' is a client, and shows only its own configuration and events: ask a member");
+        } else if (route == null) {
             throw new Rejection(
                     404, "there is no route '" + Names.shown(request.path(), 60) + "': see /muster/openapi.json");
         } else if (!route.declared().method().equals(request.method())) {

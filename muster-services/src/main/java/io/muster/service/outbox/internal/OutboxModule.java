@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles the outbox of one node. It has no group, and is idle until the node has a database. */
+/** Assembles the outbox of one node. It has no group, and is idle until the node has a database. A client only writes rows. */
 public final class OutboxModule implements ServiceModule, ProblemSource {
     private static final String SINGLETON = "muster-outbox";
     private static final String RELAY = "the relay of the outbox";
@@ -93,8 +93,12 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         Driver releaser = Driver.forUserCode(host, "muster-outbox-keys");
         Relay relay =
                 new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table), releases);
-        Workers workers =
-                new Workers(host, batch -> relay.relay(batch, running().workers()::submitSuccessor));
+        boolean client = node.config().client();
+        Workers workers = new Workers(
+                host,
+                client
+                        ? batch -> RelayRequests.send(node, batch)
+                        : batch -> relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
         contexts.usePendingStarts(starts);
         // A JDBC driver may block for long, which the shared threads of the services must not.
@@ -108,6 +112,15 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
                 monitor,
                 releaser,
                 new OutboxClient(clients, database, connections, table, workers, starts));
+        workers.start();
+        if (client) {
+            return;
+        }
+        RelayRequests.serve(node, batch -> {
+            if (database.source() != null) {
+                workers.submit(batch);
+            }
+        });
         node.telemetry().gauge("muster_outbox_rows", () -> survey.rows());
         node.telemetry().gauge("muster_outbox_dead_letters", () -> survey.dead());
         node.telemetry().gauge("muster_outbox_oldest_seconds", () -> {
@@ -115,7 +128,6 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
             return oldest == null ? 0 : Math.max(0, host.clock().millis() - oldest.created()) / 1000;
         });
         nextSurvey = host.nanoTime();
-        workers.start();
         monitor.start(this::monitor);
         releaser.start(releases::flush);
     }

@@ -28,6 +28,9 @@ final class QueueGauges {
         this.load = load;
         this.shards = client.layout().of(ShardId.DEFAULT_GROUP);
         this.driver = new Driver(client.node().host(), "muster-queue-metrics");
+        if (client.node().config().client()) {
+            return;
+        }
         configured.forEach(this::add);
         driver.start(() -> {
             for (ShardId shard : shards) {

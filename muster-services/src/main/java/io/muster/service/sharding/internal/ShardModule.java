@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. */
+/** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. A client has no drivers. */
 public final class ShardModule implements ServiceModule, ProblemSource {
     private final ShardLayout layout;
     private final Stalls stalls;
@@ -65,14 +65,15 @@ public final class ShardModule implements ServiceModule, ProblemSource {
 
     @Override
     public void start(MusterNode node) {
-        HeapCheck.warning(node.config(), states.size(), Runtime.getRuntime().maxMemory())
-                .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
+        boolean client = node.config().client();
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
         ShardUpgrader upgrader = new ShardUpgrader(shards);
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
-            runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader, stalls));
+            if (!client) {
+                runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader, stalls));
+            }
         });
         ShardBalancer balancer = new ShardBalancer(shards, runners.values(), stalls.waiting());
         PlacementPlanner planner = new PlacementPlanner(shards, balancer);
@@ -83,6 +84,17 @@ public final class ShardModule implements ServiceModule, ProblemSource {
                 balancer,
                 planner,
                 new ShardOperations(shards, balancer, planner));
+        if (!client) {
+            startWork(started());
+        }
+    }
+
+    private void startWork(Started now) {
+        Shards shards = now.shards();
+        MusterNode node = shards.node();
+        Map<String, ShardRunner> runners = now.runners();
+        HeapCheck.warning(node.config(), states.size(), Runtime.getRuntime().maxMemory())
+                .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";
             node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
@@ -102,8 +114,8 @@ public final class ShardModule implements ServiceModule, ProblemSource {
             }
         });
         shards.queries().start();
-        balancer.start();
-        planner.start();
+        now.balancer().start();
+        now.planner().start();
     }
 
     private Started started() {

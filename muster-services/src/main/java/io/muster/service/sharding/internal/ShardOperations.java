@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.Backup;
+import io.muster.ServiceException;
 import io.muster.apply.KeySizes;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
@@ -52,13 +53,19 @@ final class ShardOperations implements Sharding {
 
     @Override
     public int weight() {
-        return balancer.weight();
+        return shards.node().config().client() ? 0 : balancer.weight();
     }
 
     @Override
     public void setWeight(int weight) {
         if (weight < 0 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException("a shard weight of " + weight + ": use 0 to " + WEIGHT_MAX);
+        }
+        if (shards.node().config().client()) {
+            throw new ServiceException(
+                    "MUSTER-0996",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + shards.node().id() + "' is a client and leads no shard: set the weight on a member");
         }
         balancer.setWeight(weight);
     }

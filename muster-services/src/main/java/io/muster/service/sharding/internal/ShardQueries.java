@@ -3,6 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.ReadTimeoutException;
 import io.muster.Requests;
 import io.muster.ServiceException;
 import io.muster.service.internal.GroupQueries;
@@ -75,6 +76,10 @@ final class ShardQueries {
 
         @Override
         public MusterException unanswered(Address shard, Duration limit, String reason) {
+            if (shards.node().config().client()) {
+                return new ReadTimeoutException("the leader of " + name(shard) + " did not answer this client within "
+                        + limit + ", because " + reason);
+            }
             return new ServiceException(
                     "MUSTER-0935",
                     ServiceException.Reason.UNAVAILABLE,

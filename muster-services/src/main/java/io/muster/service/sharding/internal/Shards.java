@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's access to all shards. No other class reads a replica or subscribes to one. Writes work from any node;
- * where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is thread-safe.
+ * on a client, and where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is thread-safe.
  */
 final class Shards {
     private static final Duration POLL = Duration.ofMillis(20);
@@ -59,6 +59,7 @@ final class Shards {
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
     private final Map<ShardId, Size> sizes = new ConcurrentHashMap<>();
     private final boolean placed;
+    private final boolean client;
     private final ShardQueries queries;
     private final ShardUsages usages;
     private final ShardQuery<Boolean, Long> charged;
@@ -78,6 +79,7 @@ final class Shards {
         this.options = WriteOptions.of(node.config().calls().writeTimeout());
         this.maxBytes = node.config().get(ServiceKeys.SHARD_MAX_BYTES);
         this.placed = node.config().get(ClusterKeys.PLACEMENT_ENABLED);
+        this.client = node.config().client();
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         this.usages = new ShardUsages(this);
@@ -102,7 +104,7 @@ final class Shards {
 
     /** Returns whether this node serves a shard from its own replica. */
     boolean holds(ShardId id) {
-        return !placed || replica(id).group().group().isLocal();
+        return !client && (!placed || replica(id).group().group().isLocal());
     }
 
     ShardUsages usages() {
@@ -143,7 +145,9 @@ final class Shards {
             return known;
         }
         try {
-            int level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, Duration.ZERO));
+            // A client begins without knowledge, and a guess would drop the parts of a command that need the level.
+            Duration limit = client ? options.timeout() : Duration.ZERO;
+            int level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, limit));
             return knownLevels.merge(id, level, Math::max);
         } catch (ServiceException oldOrAbsentLeader) {
             return known;
@@ -322,7 +326,7 @@ final class Shards {
         if (known != null) {
             return known;
         }
-        int recorded = placed ? recordedAnywhere(group) : local(new ShardId(group, 0), ShardState::shards);
+        int recorded = placed || client ? recordedAnywhere(group) : local(new ShardId(group, 0), ShardState::shards);
         if (recorded != 0) {
             counts.put(group, recorded);
         }
@@ -340,7 +344,7 @@ final class Shards {
         try {
             return Objects.requireNonNull(
                     queries.read(new ShardId(group, 0), Consistency.LOCAL, RECORDED, true, Duration.ZERO));
-        } catch (ServiceException unreachable) {
+        } catch (ServiceException | ReadTimeoutException unreachable) {
             return 0;
         }
     }
@@ -383,7 +387,9 @@ final class Shards {
             throw new ServiceException(
                     "MUSTER-0852",
                     ServiceException.Reason.UNAVAILABLE,
-                    "the shard group '" + group + "' has not had a leader yet: try again when a quorum is running,"
+                    "the shard group '" + group
+                            + (client ? "' has no leader that this client reaches" : "' has not had a leader yet")
+                            + ": try again when a quorum is running,"
                             + " with a voter that has the group's label, if any");
         }
         if (recorded != configured) {

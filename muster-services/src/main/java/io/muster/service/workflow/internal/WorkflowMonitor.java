@@ -49,6 +49,9 @@ public final class WorkflowMonitor {
                 : BurstThrottle.unlimited(node.host());
         this.slots = new ActivitySlots(node.host(), capacity, throttle);
         this.watchdog = new CodeWatchdog(node.host(), this::blocked);
+        if (node.config().client()) {
+            return;
+        }
         node.telemetry().gauge("muster_activities_running", slots::used);
         node.telemetry().gauge("muster_activities_waiting", slots::waiting);
         node.telemetry().gauge("muster_activities_abandoned", slots::abandoned);

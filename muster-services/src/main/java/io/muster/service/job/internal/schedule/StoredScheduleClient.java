@@ -87,6 +87,9 @@ public final class StoredScheduleClient implements StoredSchedules {
         this.catalog = catalog;
         this.jobs = jobs;
         this.checkRoom = checkRoom;
+        if (parts.node().config().client()) {
+            return;
+        }
         List.of(FIND, PAGE, TARGETS).forEach(parts::serve);
         parts.node()
                 .telemetry()

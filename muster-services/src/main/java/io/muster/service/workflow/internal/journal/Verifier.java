@@ -52,7 +52,8 @@ final class Verifier {
     Verifier(JournalEngine engine, MusterNode node) {
         this.engine = engine;
         this.host = node.host();
-        this.required = node.config().get(ServiceKeys.WORKFLOW_VERIFY);
+        this.required =
+                node.config().get(ServiceKeys.WORKFLOW_VERIFY) && !node.config().client();
         this.driver = Driver.forUserCode(host, "muster-workflow-verify");
         this.notBefore = host.nanoTime();
     }

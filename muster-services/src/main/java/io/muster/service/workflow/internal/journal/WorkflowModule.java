@@ -127,12 +127,16 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
                 jobs,
                 schedules,
                 new WorkProblems(shards.client(JournalState.PART), builtIn.shards()));
+        jobs.audit().use(node.host(), builtIn::counts, schedules::countsByTarget);
+        if (node.config().client()) {
+            return;
+        }
         builtIn.telemetry().gauges(builtIn::count);
         node.telemetry().gauge("muster_workflows_closed_bytes", builtIn::closedBytes);
         stalls.budgets().watch(() -> ShardBudgets.of(shards.usage(), catalog));
         builtIn.verifier().start();
         shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader));
-        jobs.audit().start(node.host(), builtIn::counts, schedules::countsByTarget);
+        jobs.audit().start(node.host());
     }
 
     private Started started() {
